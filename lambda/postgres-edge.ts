@@ -4,10 +4,10 @@
  */
 import { UserError } from './core/user-error.ts';
 import type { PostgresWithRoutes } from './postgres/define.ts';
+import type { nestInterceptor as nodeInterceptor } from './postgres/route/nest-interceptor.ts';
 import type { Database } from './postgres/transaction/database.ts';
 
 export { toJsonb } from './postgres/jsonb.ts';
-export { nestInterceptor } from './postgres/route/nest-interceptor.ts';
 export { schemaSql } from './postgres/transaction/schema.ts';
 
 async function refuse(): Promise<never> {
@@ -37,6 +37,9 @@ export async function afterCommit(run: () => unknown): Promise<void> {
 
 /** Runs `run` at once, as it does outside an event in Node.js. */
 export const outsideTransaction = async <T>(run: () => T | PromiseLike<T>): Promise<T> => await run();
+
+/** Passes every request on, as it does outside an event in Node.js. */
+export const nestInterceptor: typeof nodeInterceptor = { intercept: (_context, next) => next.handle() };
 
 /** Declares a database whose routes and handlers reject when they are called. */
 export const postgres = (): Record<keyof PostgresWithRoutes<never>, () => unknown> => ({
