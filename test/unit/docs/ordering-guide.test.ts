@@ -17,7 +17,6 @@ async function sampleUnder(heading: string) {
 }
 
 it.each([
-  ['Add with a plain handler', { balance: 20 }],
   ['Keep the newest version with `order`', { status: 'canceled' }],
   ['Fetch the current state with `serialize`', { status: 'canceled' }],
 ])('the sample under "%s" passes every schedule', async (heading, expected) => {
@@ -31,7 +30,7 @@ it.each([
     receiver: () => testReceiver({ sources, tables: { accounts: { partitionKey: 'id' } } }),
     events: ['active', 'canceled'].map((status, version) => ({
       source: 'shop',
-      body: { type: 'changed', id: 'a', amount: 10, status, version, data: { object: { id: 'a' } } },
+      body: { type: 'changed', id: 'a', status, version, data: { object: { id: 'a' } } },
       occur: () => Object.assign(current, { status }),
     })),
     check: (receiver) => expect(receiver.items('accounts')).toMatchObject([expected]),

@@ -63,7 +63,7 @@ it('the log queries use only fields that the functions or the access log write',
   const notOurs = /"[^"]*"|\/.*\/|@\w+|record\.\w+|\brequests\b/g;
   const used = blocks.flatMap(({ code }) => (isQuery(code) && code.replaceAll(notOurs, '').match(/[a-z]\w+/gi)) || []);
 
-  expect(used).toContain('secretIndex');
+  expect(used).toContain('errorLocation');
   expect(used.filter((word) => !known.includes(word))).toEqual([]);
 });
 
