@@ -3,10 +3,11 @@ import { dirname, join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { REASONS } from '../../../cli/dlq/select-messages.ts';
+import { EVENT_STATUSES } from '../../../cli/events/event-summary.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
-import { anchorsOf, codeOf, commandsOf, pages, readmes, root, textOf } from './pages.ts';
+import { anchorsOf, codeOf, commandsOf, pages, readmes, root, rowsOf, sectionOf, textOf } from './pages.ts';
 
 const { scripts, version } = JSON.parse(textOf('package.json'));
 
@@ -149,6 +150,21 @@ describe('the manual', () => {
     const others = pages.filter((page) => !/CHANGELOG|stored-formats\.md/.test(page));
 
     expect(others.filter((page) => /f4b8760|7e2a0ef|0daabcc|3031d77/.test(textOf(page)))).toEqual([]);
+  });
+
+  it('lists every status of an event in the table of states', () => {
+    const rows = rowsOf('docs/reference/glossary.md', 'States of an event');
+    const listed = rows.flatMap(([status = '']) => /^`(.+)`/.exec(status)?.[1] ?? []);
+
+    expect(listed.toSorted()).toEqual(EVENT_STATUSES.toSorted());
+  });
+
+  it('lists every warning on the troubleshooting page', () => {
+    const warnings = textOf('lambda/core/event-warning.ts').match(/(?<=^ {2}')[a-z-]+(?=':)/gm) ?? [];
+    const section = sectionOf('docs/operations/troubleshooting.md', 'An event has a warning');
+
+    expect(warnings).toContain('unobserved-handler');
+    expect(warnings.filter((warning) => !section.includes(`\`${warning}\``))).toEqual([]);
   });
 
   it.each(Object.keys(REASONS))('gives an action in the runbook for the park reason %s', (reason) => {
