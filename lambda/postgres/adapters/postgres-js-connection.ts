@@ -62,29 +62,34 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
     isHeld = false;
     lost.reject(error);
   };
-  const hold = (taken: Connection): void => {
+  const close = (): void => {
+    if (!isHeld) return;
+    lose(new Error('Oncehook closed the connection.'));
+    connection?.terminate();
+  };
+  const hold = (taken: Connection, query: PendingQuery): void => {
     connection = taken;
     // Keep the connection even if the handler ends the transaction, or Oncehook's next statements could run in another.
     Object(taken.reserved).release = true;
-    scope.disconnect = () => {
-      if (!isHeld) return;
-      lose(new Error('Oncehook closed the connection.'));
-      taken.terminate();
-    };
+    // A busy pool queues BEGIN behind the application's queries, which closing the connection would fail.
+    scope.disconnect = () => (query.active ? close() : undefined);
   };
 
   // `begin` creates its first query synchronously. That query's `onexecute` is the only way to reach the connection.
   const { unsafe } = pool;
   // A tracer's proxy returns a new wrapper for `unsafe` each time, and assigning that back would nest the wrappers.
   const original = Reflect.getOwnPropertyDescriptor(pool, 'unsafe')?.value ?? unsafe;
-  pool.unsafe = (_text, _values, options) =>
-    unsafe(statements, [], {
+  pool.unsafe = (_text, _values, options) => {
+    const query: PendingQuery = unsafe(statements, [], {
       onexecute(taken: Connection) {
         Object(options).onexecute(taken);
-        hold(taken);
+        hold(taken, query);
       },
     });
+    return query;
+  };
   const neverEnd = (sql: Sql): Promise<never> => {
+    scope.disconnect = close;
     begun.resolve(sql);
     return new Promise(() => {});
   };
@@ -92,7 +97,7 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
   pool.unsafe = original;
   holding.catch((error) => {
     // After an error from the server, the connection is still open, in an aborted transaction.
-    if (!isSocketError(error)) scope.disconnect?.();
+    if (isHeld && !isSocketError(error)) connection?.terminate();
     lose(error);
   });
 

@@ -28,7 +28,8 @@ const servers = useServers();
 const RUNS_ALL = process.env['ALL_CLIENTS'] === '1';
 const VERSIONS = [3, 4] as const;
 
-const QUICK = /connection (is|that was) lost|drops at BEGIN|become read-only|COMMIT|on the pool after|toJsonb/;
+const QUICK =
+  /connection (is|that was) lost|drops at BEGIN|become read-only|COMMIT|on the pool after|toJsonb|right password/;
 const JSON_SECRET = 'rejects a JSON secret as the connection string without connecting';
 
 const runCase = ({ library }: PostgresJsBuild, test: Cases[string], port = servers().port) =>
@@ -52,6 +53,22 @@ describe.each(BUILDS)('$name', (build) => {
 
 it('keeps the password of a JSON secret out of the host names of postgres.js 4', () =>
   runCase(postgresJs(4), CONNECTION_CASES[JSON_SECRET]));
+
+it("does not close the connection of the application's slow query, behind which postgres.js 3 has queued BEGIN", async () => {
+  const { client: sql, pool, deliver } = await anApplication(servers(), postgresJs(3), { max: 1 });
+  const blocker = await pool.connect();
+  onTestFinished(() => blocker.release(true));
+  await blocker.query('select pg_advisory_lock(1)');
+  await sql`select`;
+  const slow = caught(sql`select pg_advisory_xact_lock(1)`);
+  await expect.poll(async () => (await blocker.query('select from pg_locks where not granted')).rowCount).toBe(1);
+
+  expect(await deliver(() => {})).toBe('503 database-unavailable');
+  await blocker.query('select pg_advisory_unlock(1)');
+
+  expect(await slow).toBeUndefined();
+  expect(await sql.begin(async () => 'the connection is free')).toBe('the connection is free');
+});
 
 describe.each(VERSIONS)('a SQL handler on postgres.js %i', (version) => {
   it('finds its twin when the pool renames columns to camel case', async () => {
