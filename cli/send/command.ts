@@ -80,7 +80,8 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
 const HELP = `
 The local emulator supplies its signing secret. For another --url, enter the secret at the prompt or
 use --secret-stdin. Providers that sign with a private key are not supported.
-A value of --set is read as JSON if it is valid JSON, but a string field does not become a number or a boolean.
+A value of --set is read as JSON if it is valid JSON, but a string field does not become a number
+or a boolean.
 Retries honor Retry-After, and otherwise back off from 1 to 30 seconds.
 
 Exit codes:

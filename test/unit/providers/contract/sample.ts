@@ -19,7 +19,7 @@ export function testSample(preset: AnyPreset, secret: string): void {
   }
 
   it('has samples that pass verification and have the requested event type', async () => {
-    const { types, generic } = await samplesOf(preset);
+    const { types, generic, isPartial } = await samplesOf(preset);
     const offered = [...Object.keys(types), ...(generic === undefined ? [] : ['other.thing'])];
 
     expect(offered).not.toEqual([]);
@@ -37,7 +37,10 @@ export function testSample(preset: AnyPreset, secret: string): void {
       expect(verdict, type).toMatchObject({ kind: 'verified' });
       expect(event?.types).toContain(type);
       if (prepared.eventId !== undefined) expect(event?.eventId).toBe(prepared.eventId);
-      expect(prepared.notes).toEqual(Object.hasOwn(types, type) ? [] : [expect.stringMatching(/placeholder.*--file/)]);
+      const sampleNotes = isPartial === true ? [expect.stringContaining('only a few')] : [];
+      expect(prepared.notes).toEqual(
+        Object.hasOwn(types, type) ? sampleNotes : [expect.stringMatching(/placeholder.*--file/)],
+      );
     }
   });
 }
