@@ -70,7 +70,7 @@ export const PLACES: Readonly<Record<Guard, Place>> = {
   },
   // Without this guard, an event that is redriven while it is being parked is mistaken for an old duplicate.
   redrive: {
-    file: 'lambda/work/work.ts',
+    file: 'lambda/work/message-context.ts',
     code: 'const isRedrive = parked !== undefined;',
     instead: 'const isRedrive = false;',
   },
