@@ -153,10 +153,18 @@ const requests: Measure = async (checkout, seed) => {
   };
   const admitted = await count([first], false, { perSecond: 1 });
   const waited = (await count(evenly(2, 100), false, { perSecond: 1 })) - admitted;
+  const handled = async (hasEffects: boolean): Promise<number> => {
+    const shop = { provider: checkout.standardWebhooks(), on: { '*': async () => {} } };
+    const sources = (): Sources => checkout.defineSources({ shop });
+    return (await simulate(checkout, seed, { deliveries: [first, duplicate], sources, hasHistory: true, hasEffects }))
+      .dynamodbRequests;
+  };
+  const forEffects = (await handled(true)) - (await handled(false));
   return [
     ['DynamoDB requests for a forwarded event, new / duplicate', '2 / 1', await both(false)],
     ['with history', '≤ 5 / 3', await both(true)],
     ['with `rateLimit`, admitted at once / after one wait', '≤ 3 / 5', `${admitted} / ${waited}`],
+    ["added by `effects` for a handler's event and its duplicate", '≤ 1', String(forEffects)],
   ];
 };
 

@@ -45,6 +45,8 @@ export interface Scenario {
   /** Each message goes to a random idle instance, and another one starts when all are busy. @default 5 */
   readonly warmInstances?: number;
   readonly hasHistory?: boolean;
+  /** Needs `hasHistory`. */
+  readonly hasEffects?: boolean;
 }
 
 export interface Simulation {
@@ -103,7 +105,10 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     sqs: { send: ({ input }: { readonly input: never }) => clock.sleep(REQUEST).then(() => serveSqs(input)) } as never,
     secretsManager: { send: async () => ({ SecretString: JSON.stringify({ shop: [SECRET] }) }) },
     bodies: objects,
-    history: scenario.hasHistory === true ? { ...HISTORY_CONFIG, objects, withTimeout: (work) => work } : undefined,
+    history:
+      scenario.hasHistory === true
+        ? { ...HISTORY_CONFIG, effects: scenario.hasEffects, objects, withTimeout: (work) => work }
+        : undefined,
     exchange: () => Promise.reject(new Error('the provider has no documents')),
   });
   const invocation = (ms: number): Invocation => ({
