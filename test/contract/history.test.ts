@@ -3,7 +3,7 @@ import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { aHistory, noise } from '../unit/history/a-history.ts';
 
 it.each(dynamoStages)('every kind of history request works on %s', async (_, createStage) => {
-  const h = await aHistory({ stage: await createStage() });
+  const h = await aHistory({ stage: await createStage(), effects: true });
   await h.deliver('applied');
   await h.deliver('ignored', 'new');
   await h.deliver('parked', 'broken', { text: noise(30_000) });
@@ -21,6 +21,7 @@ it.each(dynamoStages)('every kind of history request works on %s', async (_, cre
   await h.run('events replay shop applied --reason test --yes');
   expect((await h.run('events erase batch entry --reason test --yes')).code).toBe(0);
   await h.workAll();
+  expect((await h.json('events show shop applied --effects'))[0].effects).toHaveLength(2);
   await h.passDays(40);
   await h.run('dlq redrive --all');
   await h.workAll();

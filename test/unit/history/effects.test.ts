@@ -6,6 +6,7 @@ import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import type { Call } from '../../support/memory-dynamodb/interception.ts';
 import { SHOP } from '../receive/a-receiver.ts';
+import { aLedger, credit as creditLedger } from './a-bad-release.ts';
 import { aHistory, HISTORY_QUEUE, isHistoryCall } from './a-history.ts';
 
 const REPLAY = 'events replay shop e1 --reason wrong --yes';
@@ -167,9 +168,10 @@ describe('the effects of an event', () => {
     h.queues.delete(HISTORY_QUEUE, claim?.id ?? '');
     h.queues.put(HISTORY_QUEUE, claim?.body ?? '');
 
-    await h.workAll(HISTORY_QUEUE);
-
-    expect(await h.recorded()).toMatchObject([{ isCurrent: true }]);
+    for (const _write of ['effects', 'claim']) {
+      await h.work(HISTORY_QUEUE);
+      expect(await h.recorded()).toMatchObject([{ isCurrent: true }]);
+    }
   });
 });
 
@@ -230,6 +232,20 @@ describe('effects are gone', () => {
 
     expect(await h.stored()).not.toContain('SET last');
     expect((await h.run(ERASE)).printed).toEqual([]);
+  });
+
+  it("from an event's repairs after events erase", async () => {
+    const h = await aLedger({ effects: true });
+    h.release('bad');
+    await h.pay('b1');
+    h.release('fixed', { repairs: { fix: { paid: creditLedger(-9) } } });
+    await h.run('events repair fix --source ledger --release bad --yes');
+    await h.workAll();
+    expect(JSON.stringify(await h.items())).toContain('ADD balance -9');
+
+    await h.run('events erase ledger b1 --reason request --yes');
+
+    expect(JSON.stringify(await h.items())).not.toContain('ADD balance');
   });
 
   it('from an expired item that a new delivery reuses', async () => {
