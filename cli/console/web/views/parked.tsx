@@ -77,19 +77,16 @@ export function Parked({ session }: ViewProps): VNode {
           </>
         )}
       </Loaded>
-      <Loaded resource={queues}>
-        {() =>
-          messageQueues.map((queue) => (
-            <ParkedMessageList
-              key={`${queue} ${refreshes}`}
-              session={session}
-              queue={queue}
-              depth={depths[queue]}
-              onChoose={setAction}
-            />
-          ))
-        }
-      </Loaded>
+      {queues.error !== undefined && <p class="notice warning">Parked messages were not counted. {queues.error}</p>}
+      {messageQueues.map((queue) => (
+        <ParkedMessageList
+          key={`${queue} ${refreshes}`}
+          session={session}
+          queue={queue}
+          depth={depths[queue]}
+          onChoose={setAction}
+        />
+      ))}
       {action !== undefined && <ActionDialog {...action} session={session} onClose={refresh} />}
     </>
   );
