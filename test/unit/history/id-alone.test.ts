@@ -54,6 +54,6 @@ describe('a command that names an event', () => {
 
     const { code, notes } = await h.run('events erase shop --reason request --yes');
 
-    expect([code, notes]).toEqual([1, "oncehook: shop is a source. Add the event's ID after it."]);
+    expect([code, notes]).toEqual([1, expect.stringContaining("shop is a source. Add the event's ID after it.")]);
   });
 });

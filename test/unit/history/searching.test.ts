@@ -43,7 +43,7 @@ describe('events list', () => {
     ['events list --from 2026-12-02 --to 2026-12-01', 'ends before it starts'],
     ['events show shop e9', 'was not found'],
     ['events erase --reason test --yes', 'Select the events'],
-    ['events erase shop --reason test --yes', 'Select the events'],
+    ['events erase shop --reason test --yes', 'shop is a source'],
   ])('rejects %s', async (line, message) => {
     expect(await (await aHistory()).run(line)).toMatchObject({ code: 1, notes: expect.stringContaining(message) });
   });
