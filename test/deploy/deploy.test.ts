@@ -72,6 +72,21 @@ describe('the app of this repository', () => {
     await app.becomes('outbox:', 'stripe#evt_consumed#1', 'processed');
   });
 
+  it('shows an event with the operator policy alone, and its payload only with the payload policy', async ({
+    skip,
+  }) => {
+    skip(!place.isEphemeral);
+    const user = await app.addUser('OperatorPolicyArn');
+    const show = 'npx oncehook events show stripe evt_consumed --stack Oncehook-dev';
+
+    expect(await app.run(show, '', user)).toMatchObject({ status: 0, output: expect.stringContaining('processed') });
+    expect(await app.run(`${show} --body`, '', user)).toMatchObject({
+      status: 1,
+      errors: expect.stringContaining('HistoryPayloadPolicyArn'),
+    });
+    expect(await app.succeed(`${show} --body`)).toContain('evt_consumed');
+  });
+
   it('passes doctor, except for one secret that is deliberately unset', async () => {
     // The secret of bazaar is deliberately unset, so that the doctor has something to find.
     expect(await app.findings()).toEqual([expect.stringContaining('secret of bazaar')]);
@@ -176,7 +191,7 @@ export const creditInvoice = async () => {
   async function openConsole(...flags: readonly string[]) {
     const { url } = await runConsole(
       ['--stack', 'Webhooks', ...flags],
-      place.environment,
+      app.operator(),
       join(project, 'node_modules/oncehook'),
     );
     const browser = await launchBrowser();

@@ -9,14 +9,25 @@ import type { DeployTarget } from './deploy-target.ts';
 
 const POLLING = { interval: 500, timeout: 60_000 };
 
-/** Deploys and operates the CDK app in `folder`, using the commands from the documentation. */
+/** The outputs with the policies for operators. */
+const POLICIES = ['OperatorPolicyArn', 'HistoryPayloadPolicyArn', 'SelfTestPolicyArn'];
+
+/**
+ * Deploys and operates the CDK app in `folder`, using the commands from the documentation. On the emulator, the CLI has
+ * only the stack's policies for operators. No IAM user is created in any other account.
+ */
 export function deployedApp(place: DeployTarget, folder: string, stack: string, signingSecret: string) {
   const outdir = mkdtempSync(join(tmpdir(), 'oncehook-deployed-'));
   let outputs: Readonly<Record<string, string>> = {};
 
-  async function run(line: string, input = '') {
+  let operator = place.environment;
+
+  async function run(line: string, input = '', user = operator) {
     const [program = '', ...args] = line.split(' ');
-    const child = spawn(program, args, { cwd: folder, env: place.environment });
+    const child = spawn(program, args, {
+      cwd: folder,
+      env: line.startsWith('npx oncehook ') ? user : place.environment,
+    });
     child.stdin.end(input);
     const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
     return { status: child.exitCode, output, errors };
@@ -28,24 +39,37 @@ export function deployedApp(place: DeployTarget, folder: string, stack: string, 
     return output;
   }
 
+  /** Returns the environment of a new IAM user that has only the policies of these outputs. */
+  async function addUser(...policies: readonly string[]): Promise<NodeJS.ProcessEnv> {
+    const arns = Object.entries(outputs).flatMap(([id, arn]) =>
+      policies.some((name) => id.endsWith(name)) ? arn : [],
+    );
+    return { ...place.environment, ...JSON.parse(await python('add-user.py', arns.join(' '))) };
+  }
+
+  const python = (script: string, args: string | undefined): Promise<string> =>
+    succeed(`${join(inject('pythonPrograms'), 'python')} ${join(import.meta.dirname, script)} ${args}`);
+
   return {
+    run,
     succeed,
+    addUser,
+    /** The environment in which the CLI runs. */
+    operator: (): NodeJS.ProcessEnv => operator,
     async deploy(): Promise<void> {
       const file = join(outdir, 'outputs.json');
       await succeed(
         `npx cdk deploy --no-notices --require-approval never --output ${join(outdir, 'cdk.out')} --outputs-file ${file}`,
       );
       outputs = JSON.parse(readFileSync(file, 'utf8'))[stack];
+      if (place.isEphemeral) operator = await addUser(...POLICIES);
     },
     putMetric(name: string, source: string, value: number): Promise<string> {
       const [, namespace] = Object.entries(outputs).find(([id]) => id.endsWith('MetricNamespace')) ?? [];
       return succeed(`node ${join(import.meta.dirname, 'put-metric.ts')} ${namespace} ${name} ${source} ${value}`);
     },
     /** Removes a permission of the sweep, disables the worker's mapping and breaks the consumer's bundle. */
-    damage: () =>
-      succeed(
-        `${join(inject('pythonPrograms'), 'python')} ${join(import.meta.dirname, 'damage.py')} ${outputs['FunctionNames']}`,
-      ),
+    damage: () => python('damage.py', outputs['FunctionNames']),
     setSecret: (source: string) => succeed(`npx oncehook secret set ${source} --stack ${stack}`, signingSecret),
     /** Sends signed deliveries of one event and returns their outcomes. */
     async send(source: string, type: string, options = ''): Promise<readonly string[]> {

@@ -3,6 +3,8 @@
 Each addition cites the AWS documentation. Remove an addition when MiniStack implements it.
 """
 
+import json
+
 from ministack.app import app  # noqa: F401
 from ministack.core import iam_actions
 from ministack.services import dynamodb, secretsmanager
@@ -99,3 +101,22 @@ def action_of_batch(*request):
 
 
 iam_actions.extract_iam_action = action_of_batch
+
+dynamodb_context = iam_actions.dynamodb_service_context
+
+
+def context_with_keys(body):
+    """A request for one item has its partition key in `LeadingKeys`, and a batch read has its table's projection.
+
+    https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/specifying-conditions.html
+    """
+    request = json.loads(body or b"{}")
+    tables = list(request.get("RequestItems", {}).values())
+    context = dynamodb_context(json.dumps(tables[0]) if len(tables) == 1 else body)
+    table = dynamodb._tables.get(request.get("TableName"))
+    if table and "Key" in request:
+        context["dynamodb:LeadingKeys"] = list(request["Key"].get(table["pk_name"], {}).values())
+    return context
+
+
+iam_actions.dynamodb_service_context = context_with_keys
