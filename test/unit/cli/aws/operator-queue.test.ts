@@ -39,6 +39,13 @@ describe('the operator queue', () => {
     expect(await queue.depth()).toBe(12);
   });
 
+  it('counts a delayed message in the depth', async () => {
+    const queue = await aQueue('delayed');
+    await sqs.client.send(new SendMessageCommand({ QueueUrl: queue.url, MessageBody: 'x', DelaySeconds: 600 }));
+
+    expect(await queue.depth()).toBe(1);
+  });
+
   it("returns a message's body, attributes, receive count and sent time", async () => {
     const queue = await aQueue('read');
     await queue.send({ body: 'body', attributes: { id: 'stripe#evt_1#1', topic: 'receipt' }, fifo: undefined });

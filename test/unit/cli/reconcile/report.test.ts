@@ -1,6 +1,7 @@
 import type { BatchGetItemCommand } from '@aws-sdk/client-dynamodb';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createOperatorInbox } from '../../../../cli/aws/operator-inbox.ts';
+import { READ_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/hold-messages.ts';
 import { days, hours, plus } from '../../../../lambda/core/time.ts';
 import { defineSources, stripe } from '../../../../lambda/oncehook.ts';
 import { anEvent } from '../../../support/events.ts';
@@ -108,6 +109,16 @@ describe('reconcile, when interrupted while reading the DLQ,', () => {
     expect([code, printed]).toEqual([1, []]);
     expect(noted.at(-1)).toContain('Interrupted before the check was complete');
   });
+});
+
+it('reconcile fails instead of reporting a parked event as missing while another operator holds it', async () => {
+  scene.remember({});
+  scene.queues.eventsDlq.put(expired('evt_1', 'stripe'));
+  await scene.queues.eventsDlq.receive(READ_VISIBILITY_TIMEOUT);
+
+  const { code, printed, noted } = await scene.reconcile();
+
+  expect([code, printed, noted.at(-1)]).toEqual([1, [], expect.stringContaining('1 message in the DLQ was not read')]);
 });
 
 describe('reconcile with one event in each state', () => {
