@@ -64,7 +64,8 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
     explainNoMatch(services.deployment, options);
   }
   const isAll = !isFiltered(options);
-  const none = isAll ? 'No messages are visible in the DLQ.' : `No visible messages match, of about ${depth}`;
+  const name = options.queue === 'events' ? 'the DLQ' : `the DLQ of the ${options.queue} queue`;
+  const none = isAll ? `No messages are visible in ${name}.` : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
   await noteOtherQueues(services.deployment, options.queue, terminal);
   if (missed === 0) return EXIT.done;

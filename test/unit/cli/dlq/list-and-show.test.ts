@@ -81,6 +81,17 @@ describe('dlq list', () => {
     expect([code, operator.noted.at(-1)]).toEqual([0, '3 of about 12']);
   });
 
+  it('names the outbox queue when its DLQ is empty, because an event may be parked in another', async () => {
+    dlq().put(parked('evt_1'));
+
+    const { noted } = await run('list', '--queue', 'outbox');
+
+    expect(noted.slice(-2)).toEqual([
+      'No messages are visible in the DLQ of the outbox queue.',
+      'Parked: about 1 event. See: oncehook dlq list',
+    ]);
+  });
+
   it('stops at --max and releases every message', async () => {
     for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
 
