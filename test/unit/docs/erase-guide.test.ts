@@ -18,7 +18,10 @@ const sources = defineSources({
     on: {
       paid: async ({ body }) => Object(body).email,
       failing: ({ body }) => Promise.reject(new Error(`cannot write to ${Object(body).email}`)),
-      broken: ({ body }) => Promise.reject(new Permanent(`${Object(body).email} has no plan`)),
+      broken: async ({ body }, work) => {
+        const email = await work.step('contact', async () => Object(body).email);
+        throw new Permanent(`${email} has no plan`);
+      },
     },
   },
 });
