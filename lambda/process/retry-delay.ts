@@ -99,12 +99,17 @@ function withJitter(retryAfter: DurationMs, chance: RetryDelayDeps['chance']): n
 
 const MAX_LATER_SPREAD_SECONDS = 120;
 
+/** How far the spread may exceed the delay. A wider spread only makes the last events of a burst later. */
+const MAX_LATER_EXCESS_SECONDS = 15;
+
 /**
  * Adds jitter to a `RetryLater` delay in whole seconds, so that a burst does not return all at once. Like the jitter
  * after `Retry-After`, it is uniform, and zero for a draw of 0.5.
  */
-export const laterWithJitter = (delaySeconds: number, chance: RetryDelayDeps['chance']): number =>
-  delaySeconds + Math.round(Math.min(MAX_LATER_SPREAD_SECONDS, 2 * delaySeconds) * Math.abs(2 * chance.random() - 1));
+export function laterWithJitter(delaySeconds: number, chance: RetryDelayDeps['chance']): number {
+  const spread = Math.min(2 * delaySeconds, delaySeconds + MAX_LATER_EXCESS_SECONDS, MAX_LATER_SPREAD_SECONDS);
+  return delaySeconds + Math.round(spread * Math.abs(2 * chance.random() - 1));
+}
 
 /**
  * Lengthens the delay of a message that stays in its queue, so that SQS does not dead-letter it before the event's time

@@ -73,7 +73,8 @@ describe('the retry delay for a response with Retry-After', () => {
 describe('the delay after RetryLater', () => {
   it.each([
     [1, 0, 3],
-    [30, 0.25, 60],
+    [10, 0.25, 20],
+    [60, 0, 135],
     [30, 0.5, 30],
     [3600, 0.999, 3720],
     [86_400, 0, 86_520],
