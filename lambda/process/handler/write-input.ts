@@ -12,11 +12,12 @@ const LEGACY_PARAMETERS = ['Expected', 'AttributeUpdates'];
 
 /**
  * Returns the items among the arguments. When `work.write` is the callback of `forEach` or a similar function, it also
- * receives an index or a key, and usually the collection.
+ * receives an index or a key, and usually the collection. A stream passes `{ signal }` instead.
  */
 export function itemsAmong<Item>(args: readonly Item[]): readonly Item[] {
   const [, key, collection] = args;
-  const isCallback = typeof key === 'number' || typeof key === 'string' || isSetOrMap(collection);
+  const isCallback =
+    typeof key === 'number' || typeof key === 'string' || isSetOrMap(collection) || 'signal' in Object(key);
   return isCallback ? args.slice(0, 1) : args;
 }
 

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import type { TransactWriteCommandInput } from '@aws-sdk/lib-dynamodb';
 import { expect, it } from 'vitest';
 import type { TransactWriteItem, Work } from '../../../../lambda/oncehook.ts';
@@ -14,6 +15,7 @@ it.each<[string, (work: Work) => unknown]>([
     (work) => [work.write(...[]), work.write(put('a'), put('b')), work.write(put('c'))],
   ],
   ["an array's forEach", (work) => ITEMS.forEach(work.write)],
+  ["a stream's forEach", (work) => Readable.from(ITEMS).forEach(work.write)],
   ["a Set's forEach", (work) => new Set(ITEMS).forEach(work.write)],
   ["a Map's forEach", (work) => new Map(ITEMS.map((item) => [item.Put.Item.id, item])).forEach(work.write)],
   [
