@@ -106,7 +106,7 @@ export async function attempt<Body>(
   options: AttemptOptions = {},
 ): Promise<Attempt> {
   const rule: SourceRule<Body> = typeof handler === 'function' ? { handle: handler } : handler;
-  const { strict = rule.strict, ignoreWarnings = rule.ignoreWarnings } = options;
+  const { strict, ignoreWarnings } = options;
   const claim = claimFor(sample, options);
   const ran: Record<string, unknown> = {};
   const steps = createSteps(
@@ -182,13 +182,13 @@ export const attemptMessage = <Payload>(
   options: AttemptOptions = {},
 ): Promise<Attempt> =>
   attempt(
-    messageRule(
-      consumer.handle,
-      { id, topic, group },
-      { strict: consumer.strict, ignoreWarnings: consumer.ignoreWarnings },
-    ),
+    messageRule(consumer.handle, { id, topic, group }),
     { body: payload, id, type: topic, source: OUTBOX_SOURCE },
-    options,
+    {
+      ...options,
+      strict: options.strict ?? consumer.strict,
+      ignoreWarnings: options.ignoreWarnings ?? consumer.ignoreWarnings,
+    },
   );
 
 function defaultTopic({ handle }: Consumer): string {

@@ -20,8 +20,8 @@ import { withOrderPeers } from './order-peers.ts';
 import { limitOf, RATE_LIMIT } from './rate-limit.ts';
 import { REPAIRS, repairProblems, withRepairRules } from './repairs.ts';
 import { RETRY_FOR } from './retry-for.ts';
-import { hookProblems, RULE_OPTIONS, ruleProblems } from './rule-problems.ts';
-import { callsOwnSerialize, keyIfAny } from './serialize-helper.ts';
+import { hookProblems, optionsOfRule, ruleProblems } from './rule-problems.ts';
+import { keyIfAny, usesOwn } from './serialize-helper.ts';
 import type { Source, SourceDefinition, Sources } from './source.ts';
 import type {
   BodiesBySource,
@@ -182,14 +182,17 @@ const defaultProcess = ({ redelivers, batch, deadline }: AnyPreset): Source['pro
 
 /** Copies a rule together with its inherited methods and getters, which spreading a class instance would lose. */
 function copyRule(rule: EventRule<never>): EventRule<never> {
-  const inherited = RULE_OPTIONS.filter((name) => name in Object(rule) && !Object.hasOwn(rule, name)).map((name) => {
-    const value: unknown = Reflect.get(rule, name);
-    if (name === 'serialize' && typeof value === 'function' && callsOwnSerialize(rule))
-      return [name, keyIfAny((event) => value.call(rule, event))];
-    // `bind` drops a function's properties, which SQL handlers and schemas need. So the properties are copied, and a
-    // schema is not bound.
-    return [name, typeof value === 'function' && name !== 'schema' ? Object.assign(value.bind(rule), value) : value];
-  });
+  const names = Object.keys(optionsOfRule(Object(rule)));
+  const inherited = names
+    .filter((name) => name in Object(rule) && !Object.hasOwn(rule, name))
+    .map((name) => {
+      const value: unknown = Reflect.get(rule, name);
+      if (name === 'serialize' && typeof value === 'function' && usesOwn(rule, 'serialize'))
+        return [name, keyIfAny((event) => value.call(rule, event))];
+      // `bind` drops a function's properties, which SQL handlers and schemas need. So the properties are copied, and a
+      // schema is not bound.
+      return [name, typeof value === 'function' && name !== 'schema' ? Object.assign(value.bind(rule), value) : value];
+    });
   return { ...rule, ...Object.fromEntries(inherited) };
 }
 

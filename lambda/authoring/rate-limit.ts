@@ -1,6 +1,7 @@
 import type { EventRule } from '../core/handler/handler.ts';
 import type { RateLimit, RuleLimit } from '../core/handler/rate-limit.ts';
 import { anyThat, type OptionRule, optional, readOptions } from '../core/options.ts';
+import { usesOwn } from './serialize-helper.ts';
 
 /** The lowest rate. With less, hardly any waiting event would get its turn before it is parked. */
 const ONE_A_DAY = 1 / 86_400;
@@ -27,11 +28,11 @@ export const RATE_LIMIT: OptionRule<object | undefined> = optional({
 
 /**
  * Whether a rule's `rateLimit` is a member of its class instead of the option. Rule classes could use that name before
- * the option existed.
+ * the option existed. A getter that the class reads itself is not evaluated, because it may need a running event.
  */
 export function hasHelperNamedRateLimit(rule: object): boolean {
-  const value: unknown = Reflect.get(rule, 'rateLimit');
-  return value !== undefined && !Object.hasOwn(rule, 'rateLimit') && !('perSecond' in Object(value));
+  if (!('rateLimit' in rule) || Object.hasOwn(rule, 'rateLimit')) return false;
+  return usesOwn(rule, 'rateLimit') || !('perSecond' in Object(rule.rateLimit));
 }
 
 /** Returns the rule's own limit, or else its source's. */

@@ -12,8 +12,7 @@ export function ruleProblems(entry: unknown): readonly string[] {
   if (typeof entry !== 'object' || entry === null || Array.isArray(entry)) return ['needs a handler'];
   const order: unknown = Reflect.get(entry, 'order');
   const inOrder = order === undefined ? [] : readOptions(order, ORDER).problems;
-  const options = hasHelperNamedRateLimit(entry) ? { ...RULE, rateLimit: optional(ANYTHING) } : RULE;
-  return [...readOptions(entry, options).problems, ...inOrder.map((problem) => `order: ${problem}`)];
+  return [...readOptions(entry, optionsOfRule(entry)).problems, ...inOrder.map((problem) => `order: ${problem}`)];
 }
 
 const FUNCTION = anyThat('a function of the event', (given): given is object => typeof given === 'function');
@@ -36,8 +35,11 @@ const RULE = {
   schema: optional(anyThat('a Standard Schema, with ~standard.validate', isStandardSchema)),
 };
 
-/** The names of the options that a rule can have. */
-export const RULE_OPTIONS: readonly string[] = Object.keys(RULE);
+/** The options that this rule can have. */
+export function optionsOfRule(rule: object): Readonly<Record<string, OptionRule<unknown>>> {
+  const { rateLimit: _, ...others } = RULE;
+  return hasHelperNamedRateLimit(rule) ? others : RULE;
+}
 
 /** @see https://standardschema.dev */
 function isStandardSchema(given: unknown): given is object {

@@ -5,12 +5,11 @@
  */
 import { readLockKey } from '../core/inbox/lock.ts';
 
-/** Whether the rule's class, or one that it extends, calls `this.serialize`. */
-export function callsOwnSerialize(rule: object): boolean {
+/** Whether the rule's class, or one that it extends, uses `this.<member>`. */
+export function usesOwn(rule: object, member: 'serialize' | 'rateLimit'): boolean {
   const prototype: object | null = Object.getPrototypeOf(rule);
-  return (
-    prototype !== null && (/\bthis\.serialize\b/.test(String(prototype.constructor)) || callsOwnSerialize(prototype))
-  );
+  if (prototype === null) return false;
+  return new RegExp(`\\bthis\\.${member}\\b`).test(String(prototype.constructor)) || usesOwn(prototype, member);
 }
 
 /** Wraps a method so that an error or an invalid key means no lock, instead of parking the event. */
