@@ -7,9 +7,9 @@ import type { Source } from './source.ts';
 const textOf = (location: Location): string =>
   'header' in location ? `header:${location.header}` : ['$', ...location.json].join('.');
 
-/** The preset's first ID location, as one text for each part. Empty if it is computed, or the source replaces the ID. */
-function firstIdOf({ provider, id }: Source): readonly string[] {
-  const parts = id === undefined ? [provider.id[0] ?? []].flat() : [];
+/** One of the preset's ID locations, as one text for each part. Empty if it is computed, or the source replaces the ID. */
+function idPartsOf({ provider, id }: Source, position = 0): readonly string[] {
+  const parts = id === undefined ? [provider.id[position] ?? []].flat() : [];
   return parts.flatMap((part) => ('derive' in part || 'where' in part ? [] : [textOf(part)]));
 }
 
@@ -17,7 +17,7 @@ const isWithin = (parts: readonly string[], type: readonly Location[]): boolean 
   parts.length > 0 && parts.every((part) => type.map(textOf).includes(part));
 
 /** Whether the first ID location holds nothing but the event's type. */
-export const hasTypeAsId = (source: Source): boolean => isWithin(firstIdOf(source), source.provider.type.flat());
+export const hasTypeAsId = (source: Source): boolean => isWithin(idPartsOf(source), source.provider.type.flat());
 
 /**
  * Reports an ID that is certainly wrong: a rule names one type, so that types repeat, or a list of locations was meant
@@ -29,9 +29,10 @@ export function typeAsIdProblems(source: Source): readonly string[] {
     type: [type = []],
     defaultType,
   } = source.provider;
-  const parts = firstIdOf(source);
+  const parts = idPartsOf(source);
+  const hasOtherId = id.some((_, n) => n > 0 && !isWithin(idPartsOf(source, n), source.provider.type.flat()));
   const namesType = [...source.rules.keys()].some((key) => !isWildcard(key) && key !== defaultType);
-  if (!isWithin(parts, type) || !(namesType || (id.length > 1 && parts.length === type.length))) return [];
+  if (!isWithin(parts, type) || !(namesType || (hasOtherId && parts.length === type.length))) return [];
   return [
     `the event ID is read from ${parts.join(' and ')}, which is the event type, so every later event of a type would be dropped as a duplicate. ` +
       `A list of locations uses the first that has a value. To join several, nest them: id: [['${parts[0]}', '$.data.id']]`,

@@ -58,8 +58,8 @@ describe('an event ID that is the event type', () => {
     expect(describeSources(defineSources({ cal }))[0]?.hasTypeAsId).toBe(false);
   });
 
-  it('is only reported at synthesis if a wildcard handles types that may all differ', () => {
-    const sources = defineSources({ cal: { provider: preset({ id: '$.id', type: '$.id' }), on: { '*': handle } } });
+  it.each([[['$.id']], [['$.uuid', '$.id']]] as const)('is only reported at synthesis for a wildcard and %j', (id) => {
+    const sources = defineSources({ cal: { provider: preset({ id, type: id }), on: { '*': handle } } });
 
     expect(describeSources(sources)[0]?.hasTypeAsId).toBe(true);
   });
