@@ -73,16 +73,21 @@ const OPTIONS = {
  * After five attempts, or when `retryFor` ends, a message moves to the outbox dead-letter queue; `Permanent` moves it there
  * immediately. `RetryLater` waits up to 12 hours at a time, and in total 24 hours or a longer `retryFor`.
  *
- * @param handlers A message of a topic that is not listed is parked as `no-handler`.
+ * @param handle Receives the messages of every topic. Pass a map instead to have a handler for each topic.
  * @example
  * export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20), strict: true });
  * @throws UserError if a handler is not a function or an option is invalid.
  */
+export function onceConsumer<Payload = JsonValue>(
+  handle: MessageHandler<Payload>,
+  options?: ConsumerOptions,
+): Consumer<Payload>;
+/** Creates a consumer with a handler for each topic. A message of a topic that is not listed is parked as `no-handler`. */
 export function onceConsumer(
   handlers: TopicHandlers,
   options?: ConsumerOptions,
 ): Consumer<ConsumedPayloads[keyof ConsumedPayloads]>;
-/** Creates a consumer whose one function receives the messages of every topic. */
+/** Repeats the first signature. TypeScript infers a generic argument from the first one, and `Parameters` reads the last. */
 export function onceConsumer<Payload = JsonValue>(
   handle: MessageHandler<Payload>,
   options?: ConsumerOptions,

@@ -1,5 +1,5 @@
 import type { ConsumedMessage, Consumer, ConsumerOptions } from '../authoring/once-consumer.ts';
-import type { HandlerAnswer } from '../core/handler/handler.ts';
+import type { HandlerAnswer, JsonValue } from '../core/handler/handler.ts';
 import type { ConsumedPayloads, NotAFunction } from '../core/handler/topics.ts';
 import type { SqlConsumerWork, SqlPhases } from './handler/types.ts';
 
@@ -9,15 +9,22 @@ type TopicHandler<Tx, Payload, Prepared> =
 
 /** The map form of `db.consumer`. It is separate from `Postgres`, so that existing implementations of that still compile. */
 export interface PostgresWithTopics<Tx> {
+  /** Repeats the function form, because TypeScript infers a generic argument, such as a mock, from the first signature. */
+  consumer<Payload = JsonValue>(
+    apply: (message: ConsumedMessage<Payload>, work: SqlConsumerWork<Tx>) => HandlerAnswer,
+    options?: Omit<ConsumerOptions, 'onConditionFailed'>,
+  ): Consumer<Payload>;
   /**
    * Creates an outbox consumer with a SQL handler for each topic. A message of another topic is parked as `no-handler`.
    * In a topic's `{ prepare, apply }`, annotate the last parameter of `apply`, whose type is not inferred.
+   *
+   * @typeParam Erased Leave it out. It lets a test double without this signature pass for the result of `postgres()`.
    */
-  consumer(
+  consumer<Erased = unknown>(
     handlers: {
       // biome-ignore lint/suspicious/noExplicitAny: each topic has its own result of `prepare`
       readonly [Topic in keyof ConsumedPayloads]?: TopicHandler<Tx, ConsumedPayloads[Topic], any>;
-    } & NotAFunction & { readonly prepare?: never; readonly apply?: never },
+    } & NotAFunction & { readonly prepare?: never; readonly apply?: never } & NoInfer<Erased>,
     options?: Omit<ConsumerOptions, 'onConditionFailed'>,
   ): Consumer<ConsumedPayloads[keyof ConsumedPayloads]>;
 }

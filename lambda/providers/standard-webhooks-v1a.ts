@@ -2,7 +2,7 @@ import { optional, positive } from '../core/options.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
 import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
-import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
+import type { BodiesIfTyped, TypedBodies } from './engine/typed-bodies.ts';
 import { EXAMPLE_PLAN_HOURS, type StandardWebhooksOptions } from './standard-webhooks.ts';
 
 export type StandardWebhooksV1aOptions = Pick<StandardWebhooksOptions, 'retryHorizonHours'> & GenericOptions;
@@ -18,7 +18,7 @@ export type StandardWebhooksV1aOptions = Pick<StandardWebhooksOptions, 'retryHor
  */
 export function standardWebhooksV1a<Event extends { readonly type: string } = never>(
   options: StandardWebhooksV1aOptions = {},
-): ProviderPreset & TypedBodies<BodiesByType<Event>> {
+): ProviderPreset & TypedBodies<BodiesIfTyped<Event>> {
   const { retryHorizonHours = EXAMPLE_PLAN_HOURS, ...generic } = optionsOf('standardWebhooksV1a', options, {
     retryHorizonHours: optional(positive()),
     ...genericRules(),

@@ -4,7 +4,7 @@ import type { RateLimit, RuleLimit } from './rate-limit.ts';
 import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import type { IfConverted, Stored } from './stored.ts';
-import type { Payloads } from './topics.ts';
+import type { IfDeclared, Payloads } from './topics.ts';
 import type { LowLevelUpdate, TransactWriteItem } from './transact-write-item.ts';
 
 export type { TransactWriteItem };
@@ -106,8 +106,8 @@ export interface Work {
    * @throws OncehookError `INVALID_WORK` if the payload is circular or the message exceeds 400 KB.
    */
   emit<Topic extends keyof EmittedPayloads>(
-    topic: Topic,
-    payload: EmittedPayloads[Topic],
+    topic: IfDeclared<Topic>,
+    payload: EmittedPayloads[IfDeclared<Topic>],
     options?: { readonly group?: string },
   ): void;
   /**

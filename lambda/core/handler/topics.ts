@@ -17,6 +17,9 @@ export interface Topics {}
 /** The declared payloads by topic, or `Fallback` for every topic if there is no declaration. */
 export type Payloads<Fallback> = [keyof Topics] extends [never] ? Record<string, Fallback> : Topics;
 
+/** `Topic`, or `string` if there is no declaration, so that an interface which extends `Work` can narrow `emit` itself. */
+export type IfDeclared<Topic> = [keyof Topics] extends [never] ? string : Topic;
+
 /** The payloads as a consumer receives them. Without a declaration, each topic's handler may state its own type. */
 // biome-ignore lint/suspicious/noExplicitAny: no other type suits both inline handlers and annotated ones
 export type ConsumedPayloads = { [Topic in keyof Payloads<any>]: Stored<Payloads<any>[Topic]> };
