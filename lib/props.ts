@@ -11,6 +11,9 @@ import type { TableAction } from '../lambda/authoring/define-tables.ts';
 import type { DeliverTo } from '../lambda/authoring/read-targets.ts';
 import type { BundlingOptions } from './bundling/options.ts';
 
+/** An index signature stands for the missing `days`, so that code which reads `history.days` as a number still compiles. */
+type EffectsWithoutDays = { readonly effects: boolean; readonly [days: `days${string}`]: number };
+
 /** The props of the `Oncehook` construct. */
 export interface OncehookProps extends SettingsProps {
   /**
@@ -146,7 +149,7 @@ export interface SettingsProps {
    *
    * @default false
    */
-  readonly history?: boolean | { readonly days?: number; readonly effects?: boolean };
+  readonly history?: boolean | { readonly days: number; readonly effects?: boolean } | EffectsWithoutDays;
   /**
    * A short name for the deployed code, such as a git hash. Each processed event records it, so that you can find the
    * events that one release applied.

@@ -112,6 +112,7 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
         : new EventHistory(this, 'History', {
             settings,
             storage,
+            // With only `effects`, `days` is undefined in spite of its type.
             days: (settings.history === true ? undefined : settings.history.days) ?? settings.dedupWindowDays,
             effects: settings.history !== true && settings.history.effects === true,
             bodies: retries.queues.bodies,

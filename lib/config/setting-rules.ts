@@ -1,5 +1,6 @@
 import { Token } from 'aws-cdk-lib';
 import { Tracing } from 'aws-cdk-lib/aws-lambda';
+import type { SettingsProps } from '../props.ts';
 
 /** Validates and parses a setting's value. */
 export interface SettingRule<Value> {
@@ -54,7 +55,7 @@ export function fromJson(given: unknown): unknown {
 export function historyOptions(
   min: number,
   max: number,
-): SettingRule<{ readonly days?: number; readonly effects?: boolean }> {
+): SettingRule<Exclude<SettingsProps['history'], boolean | undefined>> {
   const rule = wholeNumber(min, max);
   return {
     allowed: `\`{ days, effects }\` with \`days\` ${rule.allowed}, \`effects\` a boolean, or both`,
@@ -63,7 +64,7 @@ export function historyOptions(
       const days = rule.parse(givenDays);
       const isValid = (givenDays === undefined || days !== undefined) && [true, false, undefined].includes(effects);
       if (!isValid || (days ?? effects) === undefined || Object.keys(others).length > 0) return undefined;
-      return { ...(days !== undefined && { days }), ...(effects !== undefined && { effects }) };
+      return days === undefined ? { effects } : { days, ...(effects !== undefined && { effects }) };
     },
   };
 }
