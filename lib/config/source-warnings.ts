@@ -70,21 +70,27 @@ function warnAboutDefaultScope(scope: Construct, sources: readonly SourceDescrip
   else Annotations.of(scope).addWarningV2('oncehook:default-scope', message);
 }
 
-/** Warns if rules that should share sequences keep them in two stores. `forward` keeps its sequences in DynamoDB. */
+/**
+ * Reports ordered rules of one source or scope that keep their sequences in two stores. `forward` keeps them in DynamoDB.
+ *
+ * That is correct if the rules update different resources, so it is an info message, which does not fail `--strict`. It
+ * is a warning only if a scope joins sources that have no store in common, because that scope orders nothing.
+ */
 function warnAboutOrderStores(construct: Construct, sources: readonly SourceDescription[]): void {
   const members = sources.flatMap(({ name, orders = [] }) =>
     orders.flatMap(({ scope, isSql }) =>
-      [`source:${name}`, ...(scope === undefined ? [] : [`scope:${scope}`])].map((group) => ({ group, isSql })),
+      [`source:${name}`, ...(scope === undefined ? [] : [`scope:${scope}`])].map((group) => ({ group, name, isSql })),
     ),
   );
-  const inSql = new Set(members.filter(({ isSql }) => isSql).map(({ group }) => group));
-  const mixed = members.filter(({ group, isSql }) => !isSql && inSql.has(group)).map(({ group }) => group);
-  for (const group of new Set(mixed)) {
-    Annotations.of(construct).addWarningV2(
-      `oncehook:order-stores:${group}`,
+  for (const [group, rules] of Map.groupBy(members, ({ group }) => group)) {
+    const inSql = new Set(rules.filter(({ isSql }) => isSql).map(({ name }) => name));
+    const others = rules.filter(({ isSql }) => !isSql);
+    if (inSql.size === 0 || others.length === 0) continue;
+    const message =
       `The ${group.replace(':', ' "')}" has order on a SQL handler and also on forward() or a DynamoDB handler. Their ` +
-        'sequences are in different stores, so an older event can overwrite newer state. Use one kind of handler for all ' +
-        'rules that update the same resources.',
-    );
+      'sequences are in different stores, so an older event can overwrite newer state. Use one kind of handler for all ' +
+      'rules that update the same resources.';
+    if (others.some(({ name }) => inSql.has(name))) Annotations.of(construct).addInfo(message);
+    else Annotations.of(construct).addWarningV2(`oncehook:order-stores:${group}`, message);
   }
 }

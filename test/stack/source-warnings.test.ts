@@ -70,7 +70,7 @@ describe('ordered rules', () => {
   function storeWarnings(sources: Parameters<typeof defineSources>[0]): readonly unknown[] {
     const stack = new Stack();
     warnAboutSources(stack, describeSources(defineSources(sources)), false);
-    return stack.node.metadata.filter(({ data }) => String(data).includes('different stores'));
+    return stack.node.metadata.filter(({ data }) => String(data).includes('different stores')).map(({ type }) => type);
   }
 
   it.each([
@@ -78,17 +78,20 @@ describe('ordered rules', () => {
     ['a SQL handler and a DynamoDB handler', sql, dynamoDb, 1],
     ['two SQL handlers', sql, sql, 0],
     ['forward and a DynamoDB handler', route, dynamoDb, 0],
-  ])('of one source or scope, with %s, get a warning if their sequences are in two stores', (_what, a, b, count) => {
+  ])('of one source or scope, with %s, are reported if their sequences are in two stores', (_what, a, b, count) => {
     const source = (on: Readonly<Record<string, EventRule>>) => ({ provider: aPreset(), on });
     const scoped = { ...order, scope: 'customers' };
 
-    expect(storeWarnings({ shop: source({ a: { order, handle: a }, b: { order, handle: b } }) })).toHaveLength(count);
+    // The rules of one source may update different resources, and a warning would fail `cdk synth --strict`.
+    expect(storeWarnings({ shop: source({ a: { order, handle: a }, b: { order, handle: b } }) })).toEqual(
+      Array(count).fill('aws:cdk:info'),
+    );
     expect(
       storeWarnings({
         shop: source({ a: { order: scoped, handle: a } }),
         repo: source({ b: { order: scoped, handle: b } }),
       }),
-    ).toHaveLength(count);
+    ).toEqual(Array(count).fill('aws:cdk:warning'));
   });
 });
 
