@@ -21,7 +21,7 @@ export function resolveProps(receiver: Construct, props: ReceiverProps): Setting
   return {
     ...checked,
     qualifier,
-    release: checked.release ?? props.codeHash,
+    codeHash: props.codeHash,
     metricNamespace:
       checked.metricNamespace ??
       metricNamespace(Aws.STACK_NAME, fitWithStackName(receiver, qualifier, MAX_NAMESPACE - 'Oncehook//'.length)),

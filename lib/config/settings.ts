@@ -24,6 +24,8 @@ export interface Settings extends CheckedSettings {
   readonly metricNamespace: string;
   /** The folder that contains one subfolder per function, each with that function's bundle. */
   readonly bundles: string;
+  /** The default of `release`. */
+  readonly codeHash: string | undefined;
   /** The VPC configuration of all functions. */
   readonly network: Pick<
     FunctionOptions,

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Duration } from 'aws-cdk-lib';
+import { Annotations, type Duration } from 'aws-cdk-lib';
 import { Effect, PolicyDocument, PolicyStatement, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import {
   Code,
@@ -45,6 +45,28 @@ const VPC_PERMISSIONS = new PolicyStatement({
 /** The size of the history variable: three generated resource names and the retention, as JSON. */
 const HISTORY_VARIABLE_BYTES = 450;
 
+/** More than the average length of the generated table names, queue URLs and ARNs in a function's variables. */
+const GENERATED_NAME_BYTES = 100;
+
+type Variables = Readonly<Record<string, string>>;
+
+/** Adds the release. The default is left out near Lambda's limit, where it could make a working stack fail to deploy. */
+function withRelease(
+  scope: Construct,
+  { release, codeHash }: Settings,
+  others: Variables,
+  laterBytes: number,
+): Variables {
+  const name = release ?? codeHash;
+  if (name === undefined) return others;
+  const all = { ...others, [RELEASE_VARIABLE]: name };
+  if (release !== undefined || variableBytes(all, GENERATED_NAME_BYTES) + laterBytes <= MAX_VARIABLE_BYTES) return all;
+  Annotations.of(scope).addInfo(
+    "This function records no release, because its environment variables are close to Lambda's limit. Set the release prop to record one.",
+  );
+  return others;
+}
+
 export interface FunctionWithRoleProps {
   readonly settings: Settings;
   readonly bundle: FunctionName;
@@ -81,16 +103,14 @@ export class FunctionWithRole extends Construct {
   constructor(scope: Construct, id: string, props: FunctionWithRoleProps) {
     super(scope, id);
     const { settings, reservedConcurrency, recursiveLoop, runsHandlers = false } = props;
-    const { network, tracing, release } = settings;
+    const { network, tracing } = settings;
     const isInVpc = network.vpc !== undefined;
-    const environment = {
-      ...(runsHandlers && settings.environment),
-      ...(runsHandlers && release !== undefined && { [RELEASE_VARIABLE]: release }),
-      ...props.environment,
-    };
-    // Include the size of the history variable, which is added to the function later.
-    const bytes =
-      variableBytes(environment) + (runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0);
+    // The history variable is added to the function later.
+    const historyBytes = runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0;
+    const environment = runsHandlers
+      ? withRelease(this, settings, { ...settings.environment, ...props.environment }, historyBytes)
+      : { ...props.environment };
+    const bytes = variableBytes(environment) + historyBytes;
     if (bytes > MAX_VARIABLE_BYTES) {
       // Name the props to shorten in the error. Only these props can make the variables this large.
       const [whose, advice] = runsHandlers
