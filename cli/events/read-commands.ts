@@ -1,16 +1,19 @@
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { toIso } from '../../lambda/core/time.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { listParkedMessages, noteOtherQueues } from '../dlq/parked-messages.ts';
+import { isExpectedError } from '../expected-error.ts';
 import { openTarget, type TargetOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
 import { effectsAsLines, readEffects } from './effects.ts';
 import { type EventName, requireNamedEvent } from './event-arguments.ts';
 import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
+import { detailOf } from './event-summary.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
-import { inspectEvent } from './inspect-event.ts';
+import { type InspectedEvent, inspectEvent } from './inspect-event.ts';
 import { listEvents } from './list-events.ts';
 import { withParkedWebhooks } from './parked-webhooks.ts';
 import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from './report.ts';
@@ -63,12 +66,19 @@ export async function show(
     await writeBody(terminal, bytes);
     return EXIT.done;
   }
-  let detail = await inspectEvent(services, event);
-  if (services.deployment.hasDeliveries && detail.messages !== undefined)
-    detail = {
-      ...detail,
-      messages: withParkedWebhooks(detail.messages, await listParkedMessages(services, 'deliveries')),
-    };
+  let detail: InspectedEvent = detailOf(event);
+  try {
+    detail = await inspectEvent(services, event);
+    if (services.deployment.hasDeliveries && detail.messages !== undefined)
+      detail = {
+        ...detail,
+        messages: withParkedWebhooks(detail.messages, await listParkedMessages(services, 'deliveries')),
+      };
+  } catch (error) {
+    // The event itself needs fewer permissions, and is still shown.
+    if (!isExpectedError(error)) throw error;
+    terminal.note(`note: The event's messages and repairs were not checked: ${oneLine(error)}`);
+  }
   const responseBodies = options.responses === true ? await readResponseBodies(services, event) : undefined;
   const effects = options.effects === true ? await readEffects(services, event) : undefined;
   const lines =

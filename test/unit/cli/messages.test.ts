@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createApp } from '../../../cli/console/server/app.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import { toIso } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import { type Handler, Permanent, RetryLater } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { anEvent } from '../../support/events.ts';
@@ -44,6 +45,16 @@ async function aReceipt(options: { hasDeliveries?: boolean } = {}) {
 }
 
 const bounce = () => Promise.reject(new Permanent('the mailbox is full'));
+
+it("events show still prints the event for an operator who may not read its messages' table", async () => {
+  const { deployment, run } = await aReceipt();
+  Object.assign(deployment, { outbox: () => Promise.reject(new UserError('Access denied.')) });
+
+  const { code, printed, notes } = await run('events show evt_1 --json');
+
+  expect([code, JSON.parse(printed).status]).toEqual([0, 'processed']);
+  expect(notes).toContain('were not checked: Access denied.');
+});
 
 describe("events show lists an event's message", () => {
   it.each([
