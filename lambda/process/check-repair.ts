@@ -27,8 +27,11 @@ export async function checkRepair({ deps, rule, claim, invocation }: Attempt): P
   const read = (key: string) => retryWrite(deps, invocation, () => deps.inbox.read(key));
   if (isRepairSource(event.source)) {
     const row = await read(inboxKey(originalSource(event.source), event.eventId));
-    // The event's row may have expired while the repair waited.
-    const stands = row === undefined || (row.status === 'processed' && row.claimToken === correctedToken(event));
+    // The event's row may have expired while the repair waited. Only an earlier attempt can then tell of a replay.
+    const stands =
+      row === undefined
+        ? claim.lastError?.name !== REPLACED.name
+        : row.status === 'processed' && row.claimToken === correctedToken(event);
     return stands ? undefined : { kind: 'park', reason: 'replaced', error: REPLACED };
   }
   if (claim.notes.wasCleared !== true) return undefined;

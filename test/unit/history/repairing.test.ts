@@ -242,6 +242,21 @@ describe('a repair', () => {
     expect(await h.balances()).toEqual({ ...CORRECT, b1 });
   });
 
+  it("stays parked if it is redriven after the replay's inbox row has expired", async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.run('inbox clear b1 --reason again --yes');
+    await h.pay('b1');
+    await h.workAll();
+
+    await h.passDays(15);
+    await h.run('dlq redrive --all --yes');
+    await h.workAll();
+
+    expect(await h.balances()).toEqual({ ...CORRECT, b1: 11 });
+    expect(h.parked()).toMatchObject([{ source: REPAIRS, eventId: 'b1', parked: { reason: 'replaced' } }]);
+  });
+
   it('makes a replay wait while it runs', async () => {
     const order: string[] = [];
     const h = await aBadRelease({
