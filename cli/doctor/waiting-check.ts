@@ -2,6 +2,7 @@ import { METRICS } from '../../lambda/contract.ts';
 import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { LONGEST_SLOT_WAIT } from '../../lambda/core/queue/wait-state.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import type { SlotWait } from '../aws/slot-waits.ts';
 import type { Backlog, SourceBacklog } from '../console/api.ts';
@@ -51,7 +52,7 @@ export async function checkWaiting(
     const waiting = waitingOf.get(source) ?? [];
     const failing = waiting.flatMap(({ inbox }) => inbox ?? []).filter(hasFailed);
     const outage = await describeOutage(services, source, [...failing, ...(parkedOf.get(source) ?? [])], recentStart);
-    const isPaced = slotWaits.some((each) => each.source === source);
+    const isPaced = slotWaits.some((each) => each.source === originalSource(source));
     const state = backlog.sources.find((each) => each.source === source);
     if (state === undefined) {
       if (outage !== undefined) findings.push(fail(name, `${outage} They are parked. Run: oncehook dlq list`));

@@ -257,6 +257,17 @@ describe('a repair', () => {
     expect(h.parked()).toMatchObject([{ source: REPAIRS, eventId: 'b1', parked: { reason: 'replaced' } }]);
   });
 
+  it("that waits for its source's rate limit is not overdue for doctor", async () => {
+    const h = await aBadRelease({ ...TENFOLD, rateLimit: { perSecond: 1 / 3600 } });
+    await h.run(REPAIR);
+    await h.workAll();
+    h.clock.advance(hours(0.5));
+
+    expect(await h.json('doctor --no-probes')).toContainEqual(
+      expect.objectContaining({ check: `events of ${REPAIRS}`, verdict: 'ok' }),
+    );
+  });
+
   it('makes a replay wait while it runs', async () => {
     const order: string[] = [];
     const h = await aBadRelease({
