@@ -1,4 +1,5 @@
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
@@ -98,7 +99,9 @@ export async function exportEvent(name: EventName, options: ExportOptions, conte
   const { terminal, clock } = context;
   const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
   const stored = await requireStored(services, await requireNamedEvent(services, name));
-  const { source, eventId, types, receivedAt } = stored;
+  const { eventId, types, receivedAt } = stored;
+  // A repair has no webhook URL, so it is exported as the event that it corrects.
+  const source = originalSource(stored.source);
   const { bytes, received, headers, itemIndex: position } = await payloadOf(stored);
   const content = received === undefined ? { body: bytes } : { body: received, decoded: Buffer.from(bytes).toString() };
   const itemIndex = position === 'all' ? undefined : position;

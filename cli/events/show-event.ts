@@ -1,6 +1,7 @@
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
 import { inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
 import { unpackBody } from '../../lambda/core/queue/envelope.ts';
+import { asOriginal } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { inflate } from '../../lambda/receive/inflate.ts';
@@ -132,7 +133,8 @@ export async function requireStored(services: EventServices, { record }: KnownEv
 
 /** The payload as handlers read it. */
 export async function payloadOf(stored: StoredEvent): Promise<EventPayload> {
-  const { body, contentEncoding, headers, itemIndex } = stored;
+  const { body, contentEncoding, itemIndex } = stored;
+  const { headers } = asOriginal(stored);
   const { rawBody, decoded } = unpackBody(stored, body.bytes);
   const inflated = await inflate(rawBody, contentEncoding, MAX_INFLATED_BYTES);
   const received = inflated.kind === 'inflated' ? inflated.bytes : rawBody;

@@ -312,6 +312,20 @@ describe('a repair', () => {
     expect([code, notes]).toEqual([1, expect.stringContaining('Unknown source')]);
   });
 
+  it('is exported as its event, so that the fixture can be sent', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.workAll();
+
+    const [repair, event] = await Promise.all(
+      [REPAIRS, 'ledger'].map(async (source) =>
+        JSON.parse((await h.run(`events export ${source} b1 --output -`)).body),
+      ),
+    );
+
+    expect(repair).toEqual(event);
+  });
+
   it('is named before its event is replayed', async () => {
     const h = await aBadRelease();
     await h.run(REPAIR);
