@@ -4,7 +4,6 @@ import type { SourceRule } from '../core/handler/handler.ts';
 import { anyThat, optional } from '../core/options.ts';
 import { isName } from '../core/outbox/target.ts';
 import { asOriginal, originalSource, repairNameOf } from '../core/repair.ts';
-import { longestWildcard } from '../core/wildcard.ts';
 import { forwardingOf } from './forwarding.ts';
 import type { EventEntry, Source, Sources } from './source.ts';
 
@@ -56,21 +55,9 @@ export function withRepairRules(
   return {
     ...source,
     rules: new Map([...source.rules].map(([type, rule]) => [type, { ...rule, repairNames }])),
-    repairs: new Map(Object.entries(given).map(([name, on]) => [name, withSharedLimits(rulesOf(on), source.rules)])),
+    repairs: new Map(Object.entries(given).map(([name, on]) => [name, rulesOf(on)])),
   };
 }
-
-/**
- * A rule's rate limit protects whatever its handler calls, and so also covers the repair of its events, unless the repair
- * has a limit of its own.
- */
-const withSharedLimits = (repair: Source['rules'], on: Source['rules']): Source['rules'] =>
-  new Map(
-    [...repair].map(([type, rule]) => {
-      const limit = (on.get(type) ?? on.get(longestWildcard(on.keys(), [type]) ?? type))?.limit;
-      return [type, limit === undefined || rule.limit?.rule !== undefined ? rule : { ...rule, limit }];
-    }),
-  );
 
 /** The rules of a source and of its repairs. */
 export const allRulesOf = ({ rules, repairs }: Source): readonly SourceRule<never>[] =>

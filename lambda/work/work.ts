@@ -19,12 +19,14 @@ import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { Sources } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
+import type { RuleLimit } from '../core/handler/rate-limit.ts';
 import type { EventOutcome, ParkReason } from '../core/outcome.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { asReceived, type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { lineageOf } from '../core/queue/wait-state.ts';
+import { isRepairSource, originalSource } from '../core/repair.ts';
 import { between, type EpochMs, hours, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
@@ -96,20 +98,31 @@ export function createWork(deps: WorkDeps): Work {
       deps.telemetry.eventEnded(named, outcome, between(now, deps.clock.now()));
       await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
     }
-    return endMessage(deps, { message, envelope }, rule, outcome, now);
+    const limit = limitFor(deps, envelope);
+    return endMessage(deps, { message, envelope }, rule && limit ? { ...rule, limit } : rule, outcome, now);
   };
 }
 
 /** When the message may be attempted. One that has a slot was already due, or was allowed an early retry. */
 function dueAtOf(deps: WorkDeps, envelope: Envelope, now: EpochMs): EpochMs {
   const { slot, early, notBefore = now } = envelope;
-  if (slot !== undefined) return slotDueAt(envelope, ruleOf(deps, envelope)?.limit, now) ?? now;
+  if (slot !== undefined) return slotDueAt(envelope, limitFor(deps, envelope), now) ?? now;
   return notBefore > now && deps.recoveries.allowsEarly(ruleOf(deps, envelope), early, now) ? now : notBefore;
 }
 
 function ruleOf({ sources }: WorkDeps, envelope: Envelope): EventContext['rule'] {
   const source = sources.get(envelope.source);
   return source === undefined ? undefined : ruleFor(source, envelope);
+}
+
+/**
+ * A rule's rate limit protects whatever its handler calls, and so also covers the repair of its events, unless the repair
+ * has a limit of its own. One wildcard of a repair can cover the events of several rules.
+ */
+function limitFor(deps: WorkDeps, envelope: Envelope): RuleLimit | undefined {
+  const limit = ruleOf(deps, envelope)?.limit;
+  if (!isRepairSource(envelope.source) || limit?.rule !== undefined) return limit;
+  return ruleOf(deps, { ...envelope, source: originalSource(envelope.source) })?.limit ?? limit;
 }
 
 function read(deps: WorkDeps, message: QueueMessage): Envelope | undefined {
@@ -170,7 +183,7 @@ async function workOn(
   );
   switch (opened.kind) {
     case 'event': {
-      const limit = context.rule?.limit;
+      const limit = limitFor(deps, envelope);
       const admission = limit && (await deps.admit(limit, opened.event, { message, envelope }, invocation));
       if (admission?.kind === 'reserved') return admission;
       const parkAs = admission?.kind === 'overdue' ? OVERDUE : undefined;

@@ -107,9 +107,13 @@ describe('receiver.repair', () => {
     ['the source', { rateLimit: { perSecond: 0.1 }, on: { paid: add(100) } }],
     ["the event's rule", { on: { paid: { handle: add(100), rateLimit: { perSecond: 0.1 } } } }],
     ["the event's wildcard rule", { on: { '*': { handle: add(100), rateLimit: { perSecond: 0.1 } } } }],
+    [
+      "the event's rule, if the repair is a wildcard",
+      { on: { paid: { handle: add(100), rateLimit: { perSecond: 0.1 } } }, repairs: { tenfold: { '*': add(-90) } } },
+    ],
   ])('shares the rate limit of %s', async (_name, limited) => {
     const sources = defineSources({
-      shop: { provider: hmac(SHOP), ...limited, repairs: { tenfold: { paid: add(-90) } } },
+      shop: { provider: hmac(SHOP), repairs: { tenfold: { paid: add(-90) } }, ...limited },
     });
     await using receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'id' } } });
     await receiver.send('shop', { id: 'e1', type: 'paid' });
