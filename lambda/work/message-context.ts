@@ -1,4 +1,6 @@
 import type { Source } from '../authoring/define-sources.ts';
+import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import type { Clock } from '../core/ports.ts';
 import { afterSlotWait, type Envelope } from '../core/queue/envelope.ts';
 import { lineageOf, withoutHops } from '../core/queue/wait-state.ts';
 import type { EpochMs } from '../core/time.ts';
@@ -10,17 +12,21 @@ import type { Received } from './wait.ts';
 
 /** Describes a queued event and its message for the claim and the attempt. */
 export function contextOf(
+  { clock, window }: { readonly clock: Pick<Clock, 'now'>; readonly window: DedupWindow },
   source: Source,
   { message, envelope }: Received,
-  now: EpochMs,
   park: EventContext['park'],
 ): EventContext {
+  const now = clock.now();
   const { sentAt, receives } = withoutHops(envelope, message);
   const lineage = lineageOf(envelope, message, now);
+  // An operator's decision lasts one dedup window. After that, another message may have applied the event, and the row
+  // of that commit may have expired.
+  const ignoresAge = envelope.force === true && !mayBeForgotten({ receivedAt: lineage.since }, now, window);
   return {
     rule: ruleFor(source, envelope),
     deadline: undefined,
-    olderThanWindow: envelope.force ? 'process' : olderThanWindow(source, envelope),
+    olderThanWindow: ignoresAge ? 'process' : olderThanWindow(source, envelope),
     force: envelope.force,
     message: messageInfoOf(envelope, sentAt, lineage.id),
     postponedSince: afterSlotWait(envelope, now).postponedSince,

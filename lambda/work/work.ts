@@ -178,7 +178,7 @@ async function workOn(
   // Either the handler was removed or renamed after the event was queued, or the source parks unhandled events.
   if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
   const opened = await deps.open(source, envelope);
-  const context = contextOf(source, { message, envelope }, deps.clock.now(), (reason, lastError) =>
+  const context = contextOf(deps, source, { message, envelope }, (reason, lastError) =>
     park(deps, envelope, reason, lastError),
   );
   switch (opened.kind) {

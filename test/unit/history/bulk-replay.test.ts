@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { toIso } from '../../../lambda/core/time.ts';
+import { days, toIso } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
 import type { OrderRule } from '../../../lambda/oncehook.ts';
@@ -31,6 +31,20 @@ describe('events replay with filters', () => {
     expect((await h.run(REPLAY)).notes).toContain('0 events to replay.');
     expect(await h.balances()).toEqual(ONCE_MORE);
     expect((await h.json('events show b2'))[0].actions).toMatchObject([{ action: 'cleared', reason: 'again' }]);
+  });
+
+  it("parks the second run's messages if they wait in the queue for longer than the dedup window", async () => {
+    const h = await aBadRelease();
+    await h.run(REPLAY);
+    await h.run(REPLAY);
+    await h.work();
+    await h.work();
+
+    h.clock.advance(days(15));
+    await h.workAll();
+
+    expect(await h.balances()).toEqual(ONCE_MORE);
+    expect(h.parked().map(({ parked }) => parked?.reason)).toEqual(['expired', 'expired']);
   });
 
   it('clears each event once when two copies start together', async () => {
