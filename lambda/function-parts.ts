@@ -15,6 +15,7 @@ import type { HistoryConfig } from './environment.ts';
 import type { CleanupDeps } from './history/clean-up.ts';
 import type { RecorderDeps } from './history/recorder.ts';
 import type { ProcessDeps } from './process/process-event.ts';
+import type { Admit } from './work/admit.ts';
 import type { Recoveries } from './work/early-retry.ts';
 
 /** A function as Lambda and tests call it. */
@@ -45,6 +46,8 @@ export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
   readonly bodies: BodyStore;
   /** Replaces the worker's own memory for early retries. */
   readonly recoveries?: Recoveries;
+  /** Replaces the check of rate limits. */
+  readonly admit?: Admit | undefined;
 }
 
 export interface ReceiveParts extends WorkParts {

@@ -39,7 +39,9 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     open: createOpenEnvelope(parts.bodies),
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
     recoveries: parts.recoveries ?? createRecoveries(),
-    admit: createAdmit({ clock, chance, telemetry, buckets: createRateBuckets(parts.dynamodb, config.inboxTable) }),
+    admit:
+      parts.admit ??
+      createAdmit({ clock, chance, telemetry, buckets: createRateBuckets(parts.dynamodb, config.inboxTable) }),
     processEvent: history?.wrap(apply) ?? apply,
     omitDiscarded: history?.omitDiscarded,
     ...(history !== undefined && { recordOutcomes: history.recordOutcomes, onUnclaimed: history.onUnclaimed }),

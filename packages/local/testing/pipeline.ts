@@ -15,6 +15,7 @@ import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
 import type { Serve } from '../../../lambda/function-parts.ts';
 import type { HttpResponse } from '../../../lambda/receive/respond.ts';
+import type { Admit } from '../../../lambda/work/admit.ts';
 import { createRecoveries, NO_RECOVERIES } from '../../../lambda/work/early-retry.ts';
 import { createStore, type Store } from '../dynamodb/embedded/store.ts';
 import type { TestReceiverOptions } from './api.ts';
@@ -116,7 +117,8 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
       return response ?? { statusCode: 500, headers: {}, body: '' };
     },
     async runQueues(untilMs, telemetry) {
-      const readers = [{ ...QUEUES.events, serve: createWorkFunction(config, { ...parts, telemetry }) }];
+      const admit = deps.control.interference === undefined ? undefined : admitAll;
+      const readers = [{ ...QUEUES.events, serve: createWorkFunction(config, { ...parts, admit, telemetry }) }];
       if (consumer !== undefined) {
         readers.push({
           ...QUEUES.outbox,
@@ -140,6 +142,12 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     },
   };
 }
+
+/**
+ * `testSchedules` ignores rate limits. Its clock stands still while an attempt is held, so a limit would keep the next
+ * event from overlapping it, which a slow attempt in production does not.
+ */
+const admitAll: Admit = async () => ({ kind: 'admitted' });
 
 function createBodies(bucket: string): BodyStore {
   const objects = new Map<string, Uint8Array>();

@@ -55,6 +55,10 @@ describe.each(['inline', 'queued'] as const)('testSchedules with %s events', (pr
     expect(await run(serialized)).toEqual({ schedules: 14, isSample: false });
   });
 
+  it('finds that race under a rate limit, because a slow attempt still overlaps the next one', async () => {
+    await expect(run({ ...fetchAndSave, rateLimit: { perSecond: 1 } })).rejects.toThrow("'pro' to be 'canceled'");
+  });
+
   it('rejects a handler that fetches the current state inside a step, even with serialize', async () => {
     const handle = async (_event: unknown, work: Work) =>
       save(work, await work.step('fetch', async () => provider.plan));
