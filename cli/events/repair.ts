@@ -70,7 +70,7 @@ function skipOfRepair(repair: KnownEvent | undefined): Skip | undefined {
 
 function skipOfEvent(event: RecordedEvent): Skip | undefined {
   if (event.inbox === undefined) return NOT_CHECKED;
-  if (event.inbox.row.status === 'cleared') return { why: 'they were cleared for a replay' };
+  if (event.inbox.row.status !== 'processed') return { why: 'they were cleared for a replay' };
   return hasPayload(event) ? undefined : NO_PAYLOAD;
 }
 

@@ -6,6 +6,7 @@
  */
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -43,8 +44,8 @@ export function requireApplicationFilter(
 }
 
 /**
- * Yields a page at a time, oldest first: the processed and cleared events whose application matches, and the archived
- * ones, whose application is unknown.
+ * Yields a page at a time, oldest first: the processed and cleared events whose application matches, and those whose
+ * application is unknown, because they are archived or their replay is unfinished.
  */
 export async function* selectApplied(
   services: HistoryServices,
@@ -57,10 +58,17 @@ export async function* selectApplied(
     yield events.filter((event) => {
       if (event.record.itemIndex === 'all' || isRepairSource(splitKey(event.record.key).source)) return false;
       if (event.inbox === undefined) return statusOf(event) === 'archived';
+      if (isBeingReplayed(event.inbox, filter)) return true;
       return matchesApplication(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
     });
   }
 }
+
+/** Whether a replay has claimed the row without finishing. The application before it stands, and may be a selected one. */
+const isBeingReplayed = ({ row, history }: InboxRecord, { appliedAfter = epochMs(0) }: EventFilter): boolean =>
+  !isFinished(row) &&
+  row.status !== 'cleared' &&
+  history.some(({ was, processedAt = '' }) => was === 'processed' && Date.parse(processedAt) >= appliedAfter);
 
 /**
  * Whether a processed event was replayed after the period ended. If this machine's clock is ahead of Lambda's, the time

@@ -35,6 +35,8 @@ export async function* selectReplayable(
       return { why: 'they have a repair', isExpected: true };
     if (statusOf(event) === 'discarded') return { why: 'their replay was discarded', isExpected: true };
     if (statusOf(event) === 'parked') return { why: 'their replay is parked. See why with: oncehook dlq list' };
+    if (!isProcessed && inbox.row.status !== 'cleared')
+      return { why: 'their replay is running, or waiting for a retry', isExpected: true };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
       return { why: 'the deployment has no handler for their type' };
     if (!hasPayload(event)) return NO_PAYLOAD;

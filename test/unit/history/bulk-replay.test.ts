@@ -2,9 +2,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { days, toIso } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
-import type { OrderRule } from '../../../lambda/oncehook.ts';
+import { type Handler, type OrderRule, Permanent } from '../../../lambda/oncehook.ts';
 import { startRoute } from '../../support/route-server.ts';
-import { aBadRelease, aLedger, credit } from './a-bad-release.ts';
+import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
 
 const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
 const ONCE_MORE = { before: 1, b1: 11, b2: 11, after: 1 };
@@ -45,6 +45,19 @@ describe('events replay with filters', () => {
 
     expect(await h.balances()).toEqual(ONCE_MORE);
     expect(h.parked().map(({ parked }) => parked?.reason)).toEqual(['expired', 'expired']);
+  });
+
+  it('reports replays that failed or were parked, and so does events repair', async () => {
+    const paid: Handler = ({ id }) => Promise.reject(id === 'b1' ? new Permanent('no such plan') : new Error('down'));
+    const h = await aBadRelease({ ...TENFOLD, on: { paid } });
+    await h.run(REPLAY);
+    await h.workAll();
+
+    const [replay, repair] = [await h.run(REPLAY), await h.run('events repair tenfold --release bad --yes')];
+
+    expect(replay.notes).toMatch(/1 event: their replay is parked.*1 event: their replay is running, or waiting/s);
+    expect(repair.notes).toContain('Skipping 2 events: they were cleared for a replay');
+    expect([replay.code, replay.printed, repair.code, repair.printed]).toEqual([2, [], 2, []]);
   });
 
   it('clears each event once when two copies start together', async () => {
