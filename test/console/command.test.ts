@@ -46,7 +46,7 @@ it('the console on a deployed stack without history lists inbox events, and uses
 
   await expectText(page.getByRole('main')).toMatch(/history: true .* parked evt_parked .* processed evt_paid/);
   await search(page, 'evt_paid');
-  await expectText(page.locator('.primary-cell')).toBe('evt_paid');
+  await expectText(page.locator('.primary-cell a')).toBe('evt_paid');
   await click(page, 'Parked');
   await click(page, 'evt_parked');
   await expectText(page.getByRole('main')).toMatch(/--allow-writes.* Attempt 1 .* account cus_2 does not exist/);
