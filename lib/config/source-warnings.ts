@@ -82,7 +82,8 @@ function warnAboutOrderStores(construct: Construct, sources: readonly SourceDesc
       [`source:${name}`, ...(scope === undefined ? [] : [`scope:${scope}`])].map((group) => ({ group, name, isSql })),
     ),
   );
-  for (const [group, rules] of Map.groupBy(members, ({ group }) => group)) {
+  for (const group of new Set(members.map((member) => member.group))) {
+    const rules = members.filter((member) => member.group === group);
     const inSql = new Set(rules.filter(({ isSql }) => isSql).map(({ name }) => name));
     const others = rules.filter(({ isSql }) => !isSql);
     if (inSql.size === 0 || others.length === 0) continue;
