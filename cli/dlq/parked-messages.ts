@@ -1,6 +1,8 @@
 /** Outbox messages and outbound webhooks are parked in dead-letter queues of their own, apart from events. */
+
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import { seconds, toIso } from '../../lambda/core/time.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { MessageQueue, ParkedMessage, ParkedMessages, QueueDepths } from '../console/api.ts';
 import type { Terminal } from '../context.ts';
@@ -46,7 +48,7 @@ export async function noteOtherQueues(
     for (const line of describeParked(await countParked(deployment), listed)) terminal.note(line);
   } catch (error) {
     if (!isExpectedError(error)) throw error;
-    terminal.note('The other dead-letter queues could not be checked.');
+    terminal.note(`The other dead-letter queues could not be checked. ${oneLine(error)}`);
   }
 }
 

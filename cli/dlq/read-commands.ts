@@ -2,7 +2,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 import { isStored, unpackBody } from '../../lambda/core/queue/envelope.ts';
-import { UserError } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import type { EventServices } from '../events/event-services.ts';
 import { readConsumerRows } from '../events/messages.ts';
@@ -41,7 +41,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   let missed = 0;
   const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
     for await (const deadLetters of listDeadLetters(held, options)) {
-      const errors = await consumerErrors(services, deadLetters);
+      const errors = await consumerErrors(services, deadLetters, terminal);
       for (const deadLetter of deadLetters.slice(0, max - listed)) {
         const error = errors.get(deadLetter.identity);
         if (listed === 0 && options.json !== true) terminal.print(DLQ_HEADER);
@@ -94,7 +94,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   }
 
   if (options.body !== true) {
-    const error = (await consumerErrors(services, [deadLetter])).get(deadLetter.identity);
+    const error = (await consumerErrors(services, [deadLetter], terminal)).get(deadLetter.identity);
     if (options.json === true) terminal.print(asJsonLine(deadLetterAsJson(deadLetter, error)));
     else
       for (const line of deadLetterAsText(
@@ -127,13 +127,17 @@ async function locationOf({ inbox }: EventServices, { kind, identity }: DeadLett
   return record?.lastError?.location;
 }
 
-/** The consumer's last errors, by message ID. Like {@link locationOf}, it ignores errors. */
+/** The consumer's last errors, by message ID. If they cannot be read, it says so and returns none. */
 async function consumerErrors(
   services: EventServices,
   deadLetters: readonly DeadLetter[],
+  terminal: Pick<Context['terminal'], 'note'>,
 ): Promise<ReadonlyMap<string, FailureSummary | undefined>> {
   const ids = deadLetters.flatMap((each) => (each.kind === 'outbox' && each.target === undefined ? each.identity : []));
-  const rows = await readConsumerRows(services, ids).catch(() => []);
+  const rows = await readConsumerRows(services, ids).catch((error: unknown) => {
+    terminal.note(`The consumer's errors could not be read. ${oneLine(error)}`);
+    return [];
+  });
   return new Map([...rows].map(([id, { row }]) => [id, row.lastError]));
 }
 

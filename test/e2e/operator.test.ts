@@ -379,7 +379,12 @@ describe('the operator commands', () => {
         expect(said, withheld).toContain(`Access denied: ${grant.action} on `);
       // A permission for an optional step only causes a warning. Any other missing permission fails the command.
       const isWaitingCount = args[0] === 'stats' && grant.action === 'sqs:GetQueueAttributes';
-      expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) || isWaitingCount ? 0 : 1);
+      const isListExtra =
+        args[0] === 'dlq' &&
+        args[1] === 'list' &&
+        (grant.action === 'dynamodb:BatchGetItem' ||
+          (grant.action === 'sqs:GetQueueAttributes' && grant.resource.includes('Outbox')));
+      expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) || isWaitingCount || isListExtra ? 0 : 1);
       expect(
         who.denied.some((deed) => isCovered(grant, deed)),
         withheld,
