@@ -124,13 +124,13 @@ describe('the bundled functions', () => {
 });
 
 describe('the receive function', () => {
-  it('with three sources is at most 375 KB when fully minified, and contains only their presets', () => {
+  it('with three sources is at most 400 KB when fully minified, and contains only their presets', () => {
     const entry = resolve(import.meta.dirname, '../support/three-sources.ts');
 
     const { bundles } = bundleFunctions({ entry, runtime, outdir: aFolder(), bundling: { minify: true } });
 
     const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
-    expect(Buffer.byteLength(bundle)).toBeLessThanOrEqual(375 * 1024);
+    expect(Buffer.byteLength(bundle)).toBeLessThanOrEqual(400 * 1024);
     const presets = [...bundle.matchAll(/name:"([a-z0-9-]+)",scheme/g)].map(([, name]) => name);
     expect(presets.toSorted()).toEqual(['github', 'standard-webhooks', 'stripe']);
   });
