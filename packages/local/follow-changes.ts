@@ -32,10 +32,12 @@ export async function followChanges(stack: StackSource, actions: ChangeActions):
 
   const endWatch = await stack.watch({
     onCode: (key) => apply(async () => ((await actions.redeploy(key)) ? `${key} reloaded` : undefined)),
-    onStack: (changed) =>
+    onStack: (changed, reloaded) =>
       apply(async () => {
         const urls = await actions.deploy(changed);
-        return ['stack updated', ...urls].join('; new: ');
+        if (reloaded === undefined) return ['stack updated', ...urls].join('; new: ');
+        for (const key of reloaded) onNotice({ kind: 'reloaded', text: `${key} reloaded` });
+        return undefined;
       }),
     onFailure: (problem) => onNotice({ kind: 'failure', text: `${problem}\nThe previous version is still running.` }),
   });

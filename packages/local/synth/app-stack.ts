@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import { RELEASE_VARIABLE } from '../../../lambda/environment.ts';
 import type { Guardian } from '../processes/guardian.ts';
 import { extractReceiver } from '../template/extract-receiver.ts';
 import { findReceiver } from '../template/receiver.ts';
@@ -56,8 +57,9 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
           const built = await build();
           await follow(sourceFiles(built));
           if (stopped) return;
-          if (!isSame(built, before)) listener.onStack(built);
-          else for (const key of functionsOf(built)) listener.onCode(key);
+          if (isSame(built, before, [CODE_HASH])) for (const key of functionsOf(built)) listener.onCode(key);
+          else if (isSame(built, before, [CODE_HASH, RELEASE_VARIABLE])) listener.onStack(built, withRelease(built));
+          else listener.onStack(built);
         } catch (error) {
           // After a failed build, watch the entire app folder, because the fix may be in a file that was not imported
           // before.
@@ -83,15 +85,22 @@ function requireBundled(file: string, { receiver }: BuiltStack): void {
 const sourceFiles = (built: BuiltStack | undefined): readonly string[] =>
   (built?.receiver.inputs ?? []).filter((file) => !file.split(sep).includes('node_modules'));
 
-/** Whether two builds differ only in the functions' code. */
-const isSame = (built: BuiltStack, before: BuiltStack | undefined): boolean =>
-  before !== undefined && fingerprint(built) === fingerprint(before);
+/** The property of a function that holds a hash of its code. */
+const CODE_HASH = 'S3Key';
 
-/** Serializes a build for comparison. `S3Key` is omitted because it is a hash of the function's code. */
-const fingerprint = ({ template, receiver }: BuiltStack): string =>
+/** Whether two builds differ only in the properties that are named in `ignored`. */
+const isSame = (built: BuiltStack, before: BuiltStack | undefined, ignored: readonly string[]): boolean =>
+  before !== undefined && fingerprint(built, ignored) === fingerprint(before, ignored);
+
+const fingerprint = ({ template, receiver }: BuiltStack, ignored: readonly string[]): string =>
   JSON.stringify([template.stackName, [...template.resources], receiver], (key, value) =>
-    key === 'S3Key' ? undefined : value,
+    ignored.includes(key) ? undefined : value,
   );
 
-const functionsOf = ({ template }: BuiltStack): readonly string[] =>
-  resourcesOf(template, 'AWS::Lambda::Function').map(({ metadata }) => basename(String(metadata['aws:asset:path'])));
+const functionsOf = ({ template }: BuiltStack, containing = ''): readonly string[] =>
+  resourcesOf(template, 'AWS::Lambda::Function')
+    .filter((resource) => JSON.stringify(resource).includes(containing))
+    .map(({ metadata }) => basename(String(metadata['aws:asset:path'])));
+
+/** The functions that run the user's code. By default the release is a hash of that code, so an edit changes it. */
+const withRelease = (built: BuiltStack): readonly string[] => functionsOf(built, RELEASE_VARIABLE);

@@ -7,8 +7,8 @@ export type BuiltStack = ExtractedReceiver;
 export interface StackListener {
   /** A function has a new bundle in its folder. */
   onCode(functionKey: string): void;
-  /** The template or the sources have changed. */
-  onStack(stack: BuiltStack): void;
+  /** The template or the sources have changed. `reloaded` lists the functions if only their code and release have. */
+  onStack(stack: BuiltStack, reloaded?: readonly string[]): void;
   /** The changed code failed to build, and the previous version keeps running. `problem` can span several lines. */
   onFailure(problem: string): void;
 }
