@@ -8,7 +8,7 @@ import { factories } from '../../unit/providers/factories.ts';
 import { CASES } from './cases.ts';
 import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
 
-const RELEASES = ['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7'];
+const RELEASES = ['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7', '84e760b0'];
 
 const recordings = RELEASES.flatMap((release) =>
   readFileSync(new URL(`../fixtures/${release}/deliveries.jsonl`, import.meta.url), 'utf8')
@@ -109,7 +109,13 @@ describe.each(recordings)('$name from $release', (subject) => {
   it('is applied once if still queued, before or after a redelivery', () => checkQueued(subject));
 
   it('resumes a failed attempt without repeating its step', async () => {
-    const { drain, counts, steps } = await upgrade(subject, subject.failed);
+    const { drain, counts, steps, receiver } = await upgrade(subject, subject.failed);
+    // The message that a row names in `scheduledBy` waits until its retry is due.
+    for (const { lastError } of subject.failed.rows) {
+      const { scheduledBy, nextAttemptAt } = Object(lastError);
+      if (scheduledBy !== undefined)
+        receiver.clock.advance(Math.max(0, Date.parse(nextAttemptAt) - receiver.clock.now()));
+    }
 
     await drain();
 

@@ -4,7 +4,7 @@ import type * as Postgres from '../../../lambda/postgres.ts';
 import { anEvent } from '../../support/events.ts';
 
 /** The releases that have `forward` and `db.route`. */
-export const PEER_RELEASES = ['3031d77', 'a26802f7'] as const;
+export const PEER_RELEASES = ['3031d77', 'a26802f7', '84e760b0'] as const;
 
 /** Loads one of a release's two bundles. */
 export const loadPeer = (name: 'postgres' | 'forward', release: string = PEER_RELEASES[0]) =>
@@ -33,6 +33,7 @@ export async function forwardAsPrevious({ release, url, secret, event, generatio
   const clock = { now: Date.now };
   const post = previous.createHttpPost({ isAllowed: (address: string) => address === '127.0.0.1', open: request });
   const settings = previous.readForwardOptions({ secret: 'app' });
+  const clears = generation > 1 ? [{ wasFinished: true }] : [];
   const { verdict } = await previous.callRoute(
     { post, secret: async () => secret, wallClock: clock },
     {
@@ -46,10 +47,13 @@ export async function forwardAsPrevious({ release, url, secret, event, generatio
         event: anEvent({ source: 'stripe', ...event }),
         generation,
         lock,
-        clears: generation > 1 ? [{ wasFinished: true }] : [],
+        // Releases before 84e760b0 read `clears` from the claim, and later ones from its notes.
+        clears,
+        notes: { clears },
       },
       invocation: { endsAt: Date.now() + 60_000, signal: new AbortController().signal },
       deps: { clock, chance: { random: () => 0.5 }, window: 14 * 86_400_000 },
+      input: {},
       context: {},
       warnings: new Set(),
     },

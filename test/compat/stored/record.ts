@@ -1,5 +1,5 @@
 /**
- * Records a release's SQL tables, history records and exported events by running its own code.
+ * Records a release's SQL tables, route records, history records and exported events by running its own code.
  *
  *     node test/compat/stored/record.ts RELEASE CHECKOUT
  */
@@ -11,6 +11,7 @@ import { basename, join, resolve } from 'node:path';
 import { PGlite } from '@electric-sql/pglite';
 import type * as Postgres from '../../../lambda/postgres.ts';
 import type * as History from '../../unit/history/a-history.ts';
+import { startApplication } from './route-scenario.ts';
 import { createSqlSender, encodeDump } from './scenario.ts';
 
 const [release, checkout] = process.argv.slice(2);
@@ -23,6 +24,17 @@ registerHooks({
 });
 const load = (path: string) => import(resolve(checkout, path));
 const folder = resolve(import.meta.dirname, '../fixtures', release);
+
+async function dumpRows(pglite: PGlite): Promise<readonly string[]> {
+  const statements = [];
+  for (const table of ['events', 'names', 'sequences'].map((name) => `oncehook.oncehook_${name}`)) {
+    const { rows } = await pglite.query<{ json: string }>(`select row_to_json(t)::text as json from ${table} t`);
+    for (const { json } of rows) {
+      statements.push(`insert into ${table} select * from json_populate_record(null::${table}, $$${json}$$);`);
+    }
+  }
+  return statements;
+}
 
 async function recordSql(): Promise<void> {
   const entry: typeof Postgres = await load('lambda/postgres.ts');
@@ -43,12 +55,7 @@ async function recordSql(): Promise<void> {
     void send('a', 'crashed', 'crashed', { version: 1 });
   });
 
-  for (const table of ['events', 'names', 'sequences'].map((name) => `oncehook.oncehook_${name}`)) {
-    const { rows } = await pglite.query<{ json: string }>(`select row_to_json(t)::text as json from ${table} t`);
-    for (const { json } of rows) {
-      statements.push(`insert into ${table} select * from json_populate_record(null::${table}, $$${json}$$);`);
-    }
-  }
+  statements.push(...(await dumpRows(pglite)));
   writeFileSync(join(folder, 'postgres.sql'), `${statements.join('\n')}\n`);
   writeFileSync(join(folder, 'postgres-inbox.json'), encodeDump(await stage.items('inbox')));
   await pglite.close();
@@ -95,5 +102,47 @@ async function recordHistory(): Promise<void> {
   writeFileSync(join(folder, 'history.json'), encodeDump(dump));
 }
 
+async function recordRoutes(): Promise<void> {
+  const { aHistory }: typeof History = await load('test/unit/history/a-history.ts');
+  const entry: typeof Postgres = await load('lambda/postgres.ts');
+  await using pglite = new PGlite();
+  await pglite.exec(entry.schemaSql());
+  await using app = await startApplication(await load('lambda/oncehook.ts'), entry, pglite);
+  const [other, h] = [await aHistory({ sources: app.sources }), await aHistory({ sources: app.sources })];
+  // The route prunes its records by the real time.
+  for (const { clock } of [other, h]) clock.advance(Date.now() - clock.now());
+  h.setRelease('v1');
+
+  // Another receiver has applied a newer event, so event 5 is out of order.
+  await other.deliver('9', 'ordered', {}, 'app');
+  await other.workAll();
+  const shown = [];
+  for (const [id, type] of Object.entries({ 5: 'ordered', idle: 'idle', late: 'late' })) {
+    await h.deliver(id, type, {}, 'app');
+    await h.workAll();
+    h.clock.advance(60_000);
+    await h.workAll();
+    shown.push(...(await h.json(`events show app ${id}`)));
+  }
+  // These events commit to PostgreSQL, but cannot be marked in DynamoDB. The release marks the first one later.
+  const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
+  async function commitOnly(id: string): Promise<void> {
+    h.stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { before: denied } : undefined));
+    await h.deliver(id, 'paid', {}, 'sql');
+    h.stage.intercept(undefined);
+  }
+  await commitOnly('marked');
+  h.clock.advance(60_000);
+  await h.workAll();
+  shown.push(...(await h.json('events show sql marked')));
+  const committedAt = h.clock.now() + 1000;
+  await commitOnly('unmarked');
+
+  const sql = [entry.schemaSql(), ...(await dumpRows(pglite))].join('\n');
+  const tables = { inbox: await h.items('inbox'), history: await h.items() };
+  writeFileSync(join(folder, 'routes.json'), encodeDump({ committedAt, sql, tables, shown }));
+}
+
 await recordSql();
 await recordHistory();
+if (!['0daabcc', '3031d77', 'a26802f7'].includes(release)) await recordRoutes();

@@ -4,8 +4,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { PGlite } from '@electric-sql/pglite';
-import { afterAll, describe, expect, it } from 'vitest';
-import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import * as api from '../../../lambda/oncehook.ts';
 import * as entry from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
@@ -13,12 +13,13 @@ import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { createProtocol } from '../../support/protocol.ts';
 import { aHistory, HISTORY_QUEUE } from '../../unit/history/a-history.ts';
 import { SHOP } from '../../unit/receive/a-receiver.ts';
+import { startApplication } from './route-scenario.ts';
 import { createSqlSender, decodeDump } from './scenario.ts';
 
 const pglite = new PGlite();
 afterAll(() => pglite.close());
 
-describe.each(['0daabcc', '3031d77', 'a26802f7'])('data stored by %s', (release) => {
+describe.each(['0daabcc', '3031d77', 'a26802f7', '84e760b0'])('data stored by %s', (release) => {
   const folder = join(import.meta.dirname, '../fixtures', release);
   const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 
@@ -112,10 +113,10 @@ describe.each(['0daabcc', '3031d77', 'a26802f7'])('data stored by %s', (release)
 
   it('includes exported events that testReceiver can still send', async () => {
     const bodies: unknown[] = [];
-    const on: Record<string, Handler> = { paid: async ({ body }) => void bodies.push(body) };
-    const sources = defineSources({
-      shop: { provider: hmac(SHOP), on },
-      batch: { provider: hmac({ ...SHOP, batch: '$' }), on },
+    const on: Record<string, api.Handler> = { paid: async ({ body }) => void bodies.push(body) };
+    const sources = api.defineSources({
+      shop: { provider: api.hmac(SHOP), on },
+      batch: { provider: api.hmac({ ...SHOP, batch: '$' }), on },
     });
     await using receiver = await testReceiver({ sources, redirectSdk: false });
 
@@ -126,5 +127,72 @@ describe.each(['0daabcc', '3031d77', 'a26802f7'])('data stored by %s', (release)
     }
 
     expect(bodies).toMatchObject([{ id: 'first' }, { id: 'second' }, { id: 'processed', note: 'grüß 🎁' }]);
+  });
+});
+
+describe.each(['84e760b0'])('route records and SQL records stored by %s', (release) => {
+  const { committedAt, sql, tables, shown } = decodeDump(
+    readFileSync(join(import.meta.dirname, '../fixtures', release, 'routes.json'), 'utf8'),
+  );
+
+  /** Restores PostgreSQL and the given DynamoDB tables. */
+  async function open(...names: readonly string[]) {
+    await pglite.exec(`drop schema if exists oncehook cascade; ${sql}`);
+    // The route prunes its records by the real time, which this test must not depend on.
+    await pglite.exec("update oncehook.oncehook_events set expires_at = now() + interval '30 days'");
+    const app = await startApplication(api, entry, pglite);
+    onTestFinished(app[Symbol.asyncDispose]);
+    const h = await aHistory({ sources: app.sources });
+    for (const TableName of names) {
+      for (const Item of tables[TableName]) await h.stage.client.send(new PutItemCommand({ TableName, Item }));
+    }
+    h.clock.set(committedAt + 3_600_000);
+    h.setRelease('v2');
+    async function send(source: string, id: string, type: string) {
+      await h.deliver(id, type, {}, source);
+      await h.workAll();
+      h.clock.advance(60_000);
+      await h.workAll();
+      return (await h.json(`events show ${source} ${id}`))[0];
+    }
+    return { ...h, send };
+  }
+
+  it('shows warnings, missing statements and the time of a SQL commit as the release did', async () => {
+    const h = await open('inbox', 'history');
+
+    expect(shown).toMatchObject([
+      { warnings: [{ warning: 'out-of-order' }] },
+      { hasNoStatements: true },
+      { warnings: expect.arrayContaining([expect.objectContaining({ warning: 'handler-error' })]) },
+      { release: 'v1', appliedAt: expect.any(String) },
+    ]);
+    for (const event of shown) {
+      expect(await h.json(`events show ${event.source} ${event.eventId}`)).toMatchObject([event]);
+    }
+  });
+
+  it("answers a repeated request from the route's record", async () => {
+    const h = await open();
+
+    expect(await h.send('app', 'idle', 'idle')).toMatchObject({
+      result: { alreadyApplied: true },
+      hasNoStatements: true,
+    });
+  });
+
+  it("warns about an event that is older than the route's last applied sequence", async () => {
+    const h = await open();
+
+    expect(await h.send('app', '4', 'ordered')).toMatchObject({ warnings: [{ warning: 'out-of-order' }] });
+  });
+
+  it('keeps the release and time of a SQL commit when it marks the event', async () => {
+    const h = await open('inbox', 'history');
+
+    expect(await h.send('sql', 'unmarked', 'paid')).toMatchObject({ status: 'processed', release: 'v1' });
+    expect((await h.stage.items('inbox')).find(({ id }) => id === 'sql#unmarked')).toMatchObject({
+      applied: { at: new Date(committedAt).toISOString() },
+    });
   });
 });
