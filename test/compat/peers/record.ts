@@ -1,5 +1,7 @@
 /**
  * Bundles a release's `forward` and `db.route`, so that tests can run each against the current release of the other.
+ * The bundle `runtime` has its functions and CLI, which must tolerate current data after a rollback. It exists from
+ * 84e760b0 on.
  *
  *     node test/compat/peers/record.ts RELEASE CHECKOUT
  */
@@ -17,7 +19,21 @@ const ENTRIES = {
     export { readForwardOptions } from './lambda/forward/options.ts';
     export { stripe } from './lambda/providers/stripe.ts';
     export { chooseScheme } from './lambda/forward/choose-scheme.ts';`,
+  runtime: `export { defineSources, hmac, onceConsumer, Permanent, RetryLater, standardWebhooks } from './lambda/oncehook.ts';
+    export { createReceiveFunction } from './lambda/entry/receive-function.ts';
+    export { createWorkFunction } from './lambda/entry/work-function.ts';
+    export { createConsumeFunction } from './lambda/entry/consume-function.ts';
+    export { decodeSource } from './lambda/authoring/source-snapshot.ts';
+    export { run } from './cli/run.ts';
+    export { createOperatorHistory } from './cli/aws/operator-history.ts';
+    export { createOperatorInbox } from './cli/aws/operator-inbox.ts';
+    export { createOperatorOutbox } from './cli/aws/operator-outbox.ts';
+    export { createOperatorQueue } from './cli/aws/operator-queue.ts';
+    export { createOperatorSequences } from './cli/aws/operator-sequences.ts';`,
 };
+
+/** Keeps `runtime` small. It is minified, and lacks the console and `doctor --deep`. */
+const COMPACT = { minify: true, lineLimit: 200, external: ['./server/serve.ts', './deep/self-test.ts'] };
 
 for (const [name, contents] of Object.entries(ENTRIES)) {
   await build({
@@ -28,5 +44,6 @@ for (const [name, contents] of Object.entries(ENTRIES)) {
     format: 'esm',
     platform: 'node',
     packages: 'external',
+    ...(name === 'runtime' && COMPACT),
   });
 }

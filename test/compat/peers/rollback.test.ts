@@ -1,0 +1,75 @@
+/** Runs the previous release's worker, consumer and CLI on what the current code stores. */
+import { expect, it } from 'vitest';
+import * as api from '../../../lambda/oncehook.ts';
+import { CONFIG, TABLES } from '../../support/config.ts';
+import { EVENTS, type Receiver } from '../../support/receiver.ts';
+import { aConsumer, addAmount } from '../../unit/consume/a-consumer.ts';
+import { aHistory } from '../../unit/history/a-history.ts';
+import { createApplication, workUntil } from '../backlog/scenario.ts';
+import { loadRuntime } from './previous-runtime.ts';
+
+const previous = loadRuntime('84e760b0');
+
+function partsOf({ stage, clock }: Pick<Receiver, 'stage' | 'clock'>) {
+  const telemetry = { eventEnded() {}, messageEnded() {}, attemptMeasured() {}, warn() {} };
+  return { dynamodb: stage.client, clock, telemetry, chance: { token: () => crypto.randomUUID(), random: () => 0.5 } };
+}
+
+const invocationOf = ({ clock }: Pick<Receiver, 'clock'>) => ({
+  endsAt: clock.now() + 30_000,
+  signal: new AbortController().signal,
+});
+
+/** The current worker has failed six times on the event `e1`, whose message now hops. */
+async function aHoppingEvent() {
+  const { sources, failing } = createApplication(api, () => 0);
+  const h = await aHistory({ sources });
+  failing.add('e1');
+  await h.deliver('e1', 'paid', {}, 'flaky');
+  await workUntil(h, EVENTS, h.clock.now() + 500_000);
+  return h;
+}
+
+it('the previous worker applies an event in mid-hop when it is due', async () => {
+  const h = await aHoppingEvent();
+  const { notBeforeMs } = JSON.parse(h.queues.messages(EVENTS)[0]?.body ?? '');
+  const { sources, runs } = createApplication(previous, h.clock.now);
+  const work = previous.createWorkFunction(CONFIG, { ...partsOf(h), sources, sqs: h.queues.client });
+  async function workAll(): Promise<void> {
+    const message = h.queues.receive(EVENTS, 720_000);
+    if (message === undefined) return;
+    expect(await work({ Records: [message] }, invocationOf(h))).toEqual({ batchItemFailures: [] });
+    h.queues.delete(EVENTS, message.messageId);
+  }
+
+  await workUntil({ ...h, workAll }, EVENTS, notBeforeMs);
+
+  expect([runs, h.queues.messages(EVENTS)]).toEqual([[{ id: 'e1', atMs: notBeforeMs }], []]);
+});
+
+it('the previous CLI lists a failed event', async () => {
+  const h = await aHoppingEvent();
+  const inbox = async () => previous.createOperatorInbox({ client: h.stage.client, table: TABLES.inbox });
+  const { context, printed, noted } = h.operate();
+  const openDeployment = async () => ({ ...h.deployment, inbox });
+
+  const code = await previous.run(['inbox', 'list', '--json', '--stack', 'Test'], { ...context, openDeployment });
+
+  expect([code, ...printed.map((line) => JSON.parse(line))], noted.join()).toMatchObject([
+    0,
+    { eventId: 'e1', status: 'failed' },
+  ]);
+});
+
+it('the previous consumer does not apply a consumed message again', async () => {
+  const current = await aConsumer(addAmount);
+  const parts = { ...partsOf(current), consumer: previous.onceConsumer(addAmount), sqs: current.queue.client };
+  current.put();
+  await current.round();
+  current.put();
+  current.put({ id: 'stripe#evt_2#1' });
+
+  await previous.createConsumeFunction(CONFIG, parts)(current.queue.receive(), invocationOf(current));
+
+  expect(await current.balance()).toBe(10);
+});
