@@ -111,7 +111,7 @@ function toMessage({
   return {
     messageId: `${MESSAGE_ID_PREFIX}${key}`,
     receipt: '',
-    body: encodeEnvelope({ ...splitKey(key), types, receivedAt, itemIndex, headers: {}, body, parked }),
+    body: encodeEnvelope({ ...splitKey(key), types, receivedAt, itemIndex, headers: {}, body, wait: { parked } }),
     receives: 0,
     sentAt: changedAt,
     firstReceivedAt: undefined,

@@ -44,9 +44,9 @@ export const readDeadLetter = (dlq: DlqName, message: QueueMessage): DeadLetter 
 function readEvent(message: QueueMessage): DeadLetter {
   try {
     const envelope = decodeEnvelope(message.body);
-    const { source, eventId, types, parked } = envelope;
+    const { source, eventId, types, wait } = envelope;
     const identity = inboxKey(source, eventId);
-    return { kind: 'event', message, identity, types, reason: parked?.reason ?? 'receives', envelope };
+    return { kind: 'event', message, identity, types, reason: wait.parked?.reason ?? 'receives', envelope };
   } catch (error) {
     if (!isOncehookError(error)) throw error;
     return unreadable(message, error.message);

@@ -11,9 +11,10 @@ import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { asReceived, type Envelope } from '../../lambda/core/queue/envelope.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { fairGroupOf } from '../../lambda/core/queue/fair-group.ts';
+import { forRedrive } from '../../lambda/core/queue/wait-state.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
@@ -151,7 +152,7 @@ async function sendEvent(
   const needsBody = isFromHistory(message) || reason === 'body-gone';
   const stored = needsBody && record !== undefined ? await history?.load(record) : undefined;
   if (stored === undefined && isFromHistory(message)) return { kind: 'unreadable', problem: 'history has no payload' };
-  const envelope = { ...(stored ?? deadLetter.envelope), parked: deadLetter.envelope.parked };
+  const envelope = { ...(stored ?? deadLetter.envelope), wait: deadLetter.envelope.wait };
 
   const isAmbiguous = reason === 'ambiguous-id';
   if (isAmbiguous && options.processAmbiguous !== true) return { kind: 'ambiguous' };
@@ -229,9 +230,8 @@ async function removeSent(held: HeldMessages, deadLetter: DeadLetter): Promise<v
 }
 
 const asRedrive = (envelope: Envelope, force: boolean): Envelope => ({
-  ...asReceived(envelope),
-  parked: envelope.parked ?? { reason: 'receives', lastError: undefined },
-  force,
+  ...envelope,
+  wait: forRedrive(envelope.wait ?? {}, force),
 });
 
 /**

@@ -23,8 +23,8 @@ export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: Failure
         source: envelope.source,
         eventId: envelope.eventId,
         types: envelope.types,
-        reason: envelope.parked?.reason ?? null,
-        lastError: envelope.parked?.lastError ?? null,
+        reason: envelope.wait?.parked?.reason ?? null,
+        lastError: envelope.wait?.parked?.lastError ?? null,
         receivedAt: toIso(envelope.receivedAt),
         eventTime: iso(envelope.occurredAt),
         itemIndex: envelope.itemIndex ?? null,
@@ -64,7 +64,7 @@ export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: Failure
   const { message, reason, types } = deadLetter;
   const since = (iso(message.sentAt) ?? '-').padEnd(24);
   const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${types[0]})`;
-  const error = deadLetter.kind === 'event' ? deadLetter.envelope.parked?.lastError : consumerError;
+  const error = deadLetter.kind === 'event' ? deadLetter.envelope.wait?.parked?.lastError : consumerError;
   const shownError = error === undefined ? '' : `  ${error.name}: ${error.message}`;
   return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${shownError}`);
 }

@@ -70,7 +70,7 @@ export const createPark =
       reason: 'operator',
       lastError: lastError && { name: lastError.name, message: lastError.message },
     } as const;
-    const body = await history.toMessage({ ...stored, parked });
+    const body = await history.toMessage({ ...stored, wait: { parked } });
     await (await deployment.queue('eventsDlq')).send({ body, attributes: {}, fifo: undefined });
     // Parking applies to the deliveries received up to its timestamp. The timestamp must therefore not precede the last
     // failure, even if this machine's clock is slow.

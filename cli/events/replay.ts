@@ -6,6 +6,7 @@
 
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
+import { FOR_REPLAY } from '../../lambda/core/queue/wait-state.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
@@ -76,7 +77,7 @@ export async function replayEvent(
   decision: AuditInfo,
 ): Promise<boolean> {
   const queue = await deployment.queue('events');
-  const body = await history.toMessage({ ...stored, force: true });
+  const body = await history.toMessage({ ...stored, wait: FOR_REPLAY });
   let { record } = event;
   if (event.inbox === undefined) {
     if (record?.rowKey !== undefined) {

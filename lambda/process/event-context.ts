@@ -4,7 +4,7 @@ import type { RouteResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { MessageInfo } from '../core/inbox/claim-verdict.ts';
 import type { FailureSummary, ParkReason } from '../core/outcome.ts';
-import type { Envelope } from '../core/queue/envelope.ts';
+import type { WaitState } from '../core/queue/wait-state.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
 
 /** How a source handles an event that may be older than the dedup window. */
@@ -30,7 +30,7 @@ export type Caller =
   | { readonly kind: 'consumer'; readonly receives: number; readonly leaseUntil: EpochMs };
 
 /** Sends the event to the events queue. @throws OncehookError `QUEUE_UNAVAILABLE` */
-export type Enqueue = (delay: DurationMs, wait?: QueueWait) => Promise<void>;
+export type Enqueue = (delay: DurationMs, wait?: WaitState) => Promise<void>;
 
 /** The settings and callbacks for processing one event, which depend on its source and on the caller. */
 export interface EventContext {
@@ -61,5 +61,3 @@ export interface EventContext {
    */
   readonly park: (reason: ParkReason, error: FailureSummary | undefined) => Promise<void>;
 }
-
-export type QueueWait = Pick<Envelope, 'notBefore' | 'postponedSince' | 'early'>;

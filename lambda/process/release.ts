@@ -20,7 +20,7 @@ import { isRetryLater } from '../core/handler/handler-errors.ts';
 import type { AttemptCounts, Claim } from '../core/inbox/claim.ts';
 import { type EventOutcome, type FailureSummary, type ParkReason, summarise } from '../core/outcome.ts';
 import type { Invocation, Telemetry } from '../core/ports.ts';
-import { earlyRetryAfter } from '../core/queue/wait-state.ts';
+import { afterAttempt, afterPostponement, earlyRetryAfter } from '../core/queue/wait-state.ts';
 import { type DurationMs, type EpochMs, plus, seconds } from '../core/time.ts';
 import type { ClaimDeps } from './claim.ts';
 import type { EventContext } from './event-context.ts';
@@ -187,13 +187,13 @@ async function queue(
   const now = deps.clock.now();
   try {
     if (waiting.kind === 'retry-later')
-      await caller.queue(delay, { notBefore, postponedSince: context.postponedSince ?? now });
+      await caller.queue(delay, afterPostponement({ postponedSince: context.postponedSince }, notBefore, now));
     else
       await caller.queue(
         delay,
         waiting.retryAfter === undefined && delay <= LONGEST_SEND_DELAY
           ? undefined
-          : { notBefore, early: earlyRetryAfter(waiting, now) },
+          : afterAttempt({}, notBefore, earlyRetryAfter(waiting, now)),
       );
     return true;
   } catch (error) {

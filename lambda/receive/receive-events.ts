@@ -17,7 +17,7 @@ import type { InboundEvent } from '../core/event.ts';
 import { originalOf, summarise } from '../core/failure.ts';
 import type { EventOutcome, QueuedBecause } from '../core/outcome.ts';
 import type { Clock, Invocation, Telemetry } from '../core/ports.ts';
-import { toEnvelope } from '../core/queue/envelope.ts';
+import { toDeadLetter, toEnvelope } from '../core/queue/envelope.ts';
 import { between, type DurationMs, seconds } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
@@ -192,8 +192,8 @@ const contextOf = (deps: ReceiveEventsDeps, source: Source, event: InboundEvent)
   caller:
     source.onFailure === 'ask-provider'
       ? { kind: 'provider' }
-      : { kind: 'receiver', queue: (delay, wait) => deps.events.send({ ...toEnvelope(event), ...wait }, delay) },
-  park: (reason, lastError) => deps.deadLetters.send({ ...toEnvelope(event), parked: { reason, lastError } }),
+      : { kind: 'receiver', queue: (delay, wait) => deps.events.send({ ...toEnvelope(event), wait }, delay) },
+  park: (reason, lastError) => deps.deadLetters.send(toDeadLetter(toEnvelope(event), reason, lastError)),
 });
 
 /** @returns `otherwise`, which makes the sender retry, if the event could not be queued. */

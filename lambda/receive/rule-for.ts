@@ -1,8 +1,9 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
-import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
+import { type QueuedEnvelope, toEnvelope } from '../core/queue/envelope.ts';
 import { tenantOf } from '../core/queue/tenant.ts';
+import { forFirstMessage } from '../core/queue/wait-state.ts';
 import { longestWildcard } from '../core/wildcard.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
 import { wholeDeliveryRule } from './whole-delivery.ts';
@@ -47,9 +48,9 @@ function wildcardFor(source: Source, types: Routing['types']): string | undefine
 }
 
 /** Builds the first message of an event. It names the tenant, if the event's rate limit has one. */
-export function toFirstEnvelope(source: Source, event: InboundEvent): Envelope {
+export function toFirstEnvelope(source: Source, event: InboundEvent): QueuedEnvelope {
   const tenant = tenantOf(ruleFor(source, event)?.limit, event);
-  return tenant === undefined ? toEnvelope(event) : { ...toEnvelope(event), tenant };
+  return { ...toEnvelope(event), wait: forFirstMessage(tenant) };
 }
 
 /** Whether the event is queued or processed rather than ignored. */

@@ -13,10 +13,9 @@ import { OncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { RuleLimit } from '../core/handler/rate-limit.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
-import type { Envelope } from '../core/queue/envelope.ts';
 import { type Bucket, bucketKey, changeFor, fromUs, toUs } from '../core/queue/rate-bucket.ts';
 import { tenantOf } from '../core/queue/tenant.ts';
-import { LONGEST_SLOT_WAIT, type Slot, slotWaitOf } from '../core/queue/wait-state.ts';
+import { LONGEST_SLOT_WAIT, type Slot, slotWaitOf, type WaitState } from '../core/queue/wait-state.ts';
 import { type EpochMs, epochMs, plus } from '../core/time.ts';
 import { retryWrite } from '../process/retry-write.ts';
 import { mustHideForSlot, type Received } from './wait.ts';
@@ -48,10 +47,10 @@ const MAX_ROUNDS = 6;
 const REMEMBERED_BUCKETS = 1000;
 
 /** When a message must return for its slot, or `undefined` if it has none under the current limit. */
-export function slotDueAt(envelope: Envelope, limit: RuleLimit | undefined, now: EpochMs): EpochMs | undefined {
-  const { slot } = envelope;
+export function slotDueAt(wait: WaitState, limit: RuleLimit | undefined, now: EpochMs): EpochMs | undefined {
+  const { slot } = wait;
   if (slot === undefined || slot.perSecond !== limit?.perSecond) return undefined;
-  return epochMs(Math.min(slot.at, plus(now, LONGEST_SLOT_WAIT - slotWaitOf(envelope, now))));
+  return epochMs(Math.min(slot.at, plus(now, LONGEST_SLOT_WAIT - slotWaitOf(wait, now))));
 }
 
 /** The returned function throws an OncehookError if DynamoDB fails. */
@@ -60,9 +59,10 @@ export function createAdmit(deps: AdmitDeps): Admit {
   const fullAtUs = new Map<string, number>();
 
   return async (limit, event, received, invocation) => {
-    const { message, envelope } = received;
+    const { message } = received;
+    const { wait } = received.envelope;
     const startedAt = clock.now();
-    if (slotWaitOf(envelope, startedAt) >= LONGEST_SLOT_WAIT) return { kind: 'overdue' };
+    if (slotWaitOf(wait, startedAt) >= LONGEST_SLOT_WAIT) return { kind: 'overdue' };
     const { perSecond } = limit;
     const tenant = tenantOf(limit, event, (reason) =>
       telemetry.warn('the key of rateLimit failed, so the event uses the shared limit', {
@@ -73,7 +73,7 @@ export function createAdmit(deps: AdmitDeps): Admit {
     );
     const key = bucketKey(limit, tenant);
     // A hidden message cannot record its slot, so one that has been received before is assumed to have one.
-    const hasSlot = envelope.slot?.perSecond === perSecond || (mustHideForSlot(received) && message.receives > 1);
+    const hasSlot = wait.slot?.perSecond === perSecond || (mustHideForSlot(received) && message.receives > 1);
     // The bucket is not read first. If this guess about it is wrong, the failed update returns its state.
     const isInUse = hasSlot || (fullAtUs.get(key) ?? 0) > toUs(startedAt);
     let seen: Bucket | undefined;
@@ -90,7 +90,7 @@ export function createAdmit(deps: AdmitDeps): Admit {
       seen = bucket;
       if (!isWritten) continue;
       if (change.kind === 'first-token' || change.kind === 'next-token') return { kind: 'admitted' };
-      const slot = { perSecond, at: fromUs(bucket.lastSlotUs), since: envelope.slot?.since ?? startedAt };
+      const slot = { perSecond, at: fromUs(bucket.lastSlotUs), since: wait.slot?.since ?? startedAt };
       return { kind: 'reserved', slot, tenant };
     }
     throw new OncehookError('STORE_CONFLICT', "the rate limit's bucket keeps changing", { retryable: true });

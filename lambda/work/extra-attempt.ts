@@ -11,7 +11,7 @@
  */
 import { type EventOutcome, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
-import type { Envelope } from '../core/queue/envelope.ts';
+import { type Envelope, toDeadLetter } from '../core/queue/envelope.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { decodeRetryMessage } from '../core/queue/retry-message.ts';
 import { between } from '../core/time.ts';
@@ -66,7 +66,7 @@ async function attempt(
     olderThanWindow: 'process',
     message: undefined,
     postponedSince: undefined,
-    park: (reason, lastError) => deps.deadLetters.send({ ...envelope, parked: { reason, lastError } }),
+    park: (reason, lastError) => deps.deadLetters.send(toDeadLetter(envelope, reason, lastError)),
   };
   const outcome = await deps.processEvent(opened.event, context, invocation);
   deps.recoveries.observe(context.rule, outcome, deps.clock.now());

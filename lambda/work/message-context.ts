@@ -1,8 +1,8 @@
 import type { Source } from '../authoring/define-sources.ts';
 import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { Clock } from '../core/ports.ts';
-import { afterSlotWait, type Envelope } from '../core/queue/envelope.ts';
-import { lineageOf, withoutHops } from '../core/queue/wait-state.ts';
+import type { QueuedEnvelope } from '../core/queue/envelope.ts';
+import { afterSlotWait, lineageOf, withoutHops } from '../core/queue/wait-state.ts';
 import type { EpochMs } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
 import { ruleFor } from '../receive/rule-for.ts';
@@ -18,25 +18,26 @@ export function contextOf(
   park: EventContext['park'],
 ): EventContext {
   const now = clock.now();
-  const { sentAt, receives } = withoutHops(envelope, message);
-  const lineage = lineageOf(envelope, message, now);
+  const { wait } = envelope;
+  const { sentAt, receives } = withoutHops(wait, message);
+  const lineage = lineageOf(wait, message, now);
   // An operator's decision lasts one dedup window. After that, another message may have applied the event, and the row
   // of that commit may have expired.
-  const ignoresAge = envelope.force === true && !mayBeForgotten({ receivedAt: lineage.since }, now, window);
+  const ignoresAge = wait.force === true && !mayBeForgotten({ receivedAt: lineage.since }, now, window);
   return {
     rule: ruleFor(source, envelope),
     deadline: undefined,
     olderThanWindow: ignoresAge ? 'process' : olderThanWindow(source, envelope),
-    force: envelope.force,
+    force: wait.force,
     message: messageInfoOf(envelope, sentAt, lineage.id),
-    postponedSince: afterSlotWait(envelope, now).postponedSince,
+    postponedSince: afterSlotWait(wait, now).postponedSince,
     caller: { kind: 'worker', receives },
     park,
   };
 }
 
 function messageInfoOf(
-  { parked, force, itemIndex, receivedAt, notBefore, slot }: Envelope,
+  { itemIndex, receivedAt, wait: { parked, force, notBefore, slot } }: QueuedEnvelope,
   sentAt: EpochMs | undefined,
   lineage: string,
 ): EventContext['message'] {
@@ -49,5 +50,5 @@ function messageInfoOf(
 }
 
 /** A queued event has been acknowledged, so it is parked instead of dropped if it becomes too old while it waits. */
-const olderThanWindow = (source: Source, envelope: Envelope): EventContext['olderThanWindow'] =>
-  source.olderThanWindow === 'drop' || isFromExpiredBatch(envelope) ? 'park' : source.olderThanWindow;
+const olderThanWindow = (source: Source, { wait }: QueuedEnvelope): EventContext['olderThanWindow'] =>
+  source.olderThanWindow === 'drop' || isFromExpiredBatch(wait) ? 'park' : source.olderThanWindow;

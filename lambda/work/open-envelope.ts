@@ -30,7 +30,7 @@ export interface OpenEnvelope {
    *
    * @throws OncehookError `QUEUE_UNAVAILABLE`
    */
-  upgrade(source: Source, envelope: Envelope): Promise<Envelope>;
+  upgrade<E extends Envelope>(source: Source, envelope: E): Promise<E>;
 }
 
 /**
@@ -74,7 +74,7 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
     return delivery;
   }
 
-  async function upgrade(source: Source, envelope: Envelope): Promise<Envelope> {
+  async function upgrade<E extends Envelope>(source: Source, envelope: E): Promise<E> {
     if (!needsUpgrade(source, envelope)) return envelope;
     const delivery = await deliveryOf(source, envelope);
     if (typeof delivery === 'string') return envelope;

@@ -3,7 +3,8 @@ import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { Clock, Telemetry } from '../core/ports.ts';
-import type { Envelope } from '../core/queue/envelope.ts';
+import type { QueuedEnvelope } from '../core/queue/envelope.ts';
+import { type WaitState, withParked } from '../core/queue/wait-state.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
@@ -26,7 +27,7 @@ const EXPIRED_BATCH = {
 } as const;
 
 /** Whether the entry comes from a batch redriven so late that its applied entries may have no inbox rows left. */
-export const isFromExpiredBatch = ({ parked }: Envelope): boolean =>
+export const isFromExpiredBatch = ({ parked }: WaitState): boolean =>
   parked?.reason === EXPIRED_BATCH.reason && parked.lastError?.name === EXPIRED_BATCH.lastError.name;
 
 /**
@@ -41,11 +42,11 @@ export const isFromExpiredBatch = ({ parked }: Envelope): boolean =>
 export async function splitBatch(
   { events, clock, telemetry, recordOutcomes, window, omitDiscarded }: SplitBatchDeps,
   source: Source,
-  { body, parked, receivedAt, types: queuedAs }: Envelope,
+  { body, wait, receivedAt, types: queuedAs }: QueuedEnvelope,
   { items, whole }: IdentifiedDelivery,
 ): Promise<boolean> {
   const entries = items.flatMap((item) => (item.kind === 'event' ? [item.event] : []));
-  const isRedrive = parked !== undefined;
+  const isRedrive = wait.parked !== undefined;
   const usable = isRedrive && omitDiscarded !== undefined ? await omitDiscarded(entries) : entries;
   const mark = isRedrive && mayBeForgotten({ receivedAt }, clock.now(), window) ? EXPIRED_BATCH : undefined;
   // If an earlier release queued the whole batch as one event, the batch had a handler. Entries that have none now are
@@ -60,7 +61,10 @@ export async function splitBatch(
     ...ignoredOutcomes,
   ]);
   const accepted = await events.sendAll(
-    wanted.map((event) => ({ ...toFirstEnvelope(source, event), body, parked: mark })),
+    wanted.map((event) => {
+      const first = toFirstEnvelope(source, event);
+      return { ...first, body, wait: withParked(first.wait, mark) };
+    }),
   );
   if (accepted.includes(false)) return false;
   for (const { eventId, types } of ignored) {

@@ -27,11 +27,11 @@ export const hashesUrl = ({ provider: { scheme } }: Source): boolean =>
  * reproduces it. That proves that the entry at this position is the same event, and that the source still identifies
  * events in the same way.
  */
-export function upgradeEnvelope(
+export function upgradeEnvelope<E extends Envelope>(
   source: Source,
-  envelope: Envelope,
+  envelope: E,
   { items, isBatch, whole }: IdentifiedDelivery,
-): Envelope {
+): E {
   if (isBatch && envelope.itemIndex === undefined) {
     if (source.provider.optionalBatch !== true) return envelope;
     // The batch was queued as one event. It keeps that type, which tells `splitBatch` that it had a handler.

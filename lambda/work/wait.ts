@@ -19,9 +19,21 @@ import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { EventOutcome } from '../core/outcome.ts';
-import { afterSlotWait, type Envelope } from '../core/queue/envelope.ts';
+import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
-import { earlyRetryAfter, lineageOf, withoutHops } from '../core/queue/wait-state.ts';
+import {
+  afterAttempt,
+  afterPostponement,
+  afterSlotWait,
+  type EarlyRetry,
+  earlyRetryAfter,
+  type Slot,
+  type WaitState,
+  withHop,
+  withLineage,
+  withoutHops,
+  withSlot,
+} from '../core/queue/wait-state.ts';
 import { between, type DurationMs, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
 import { type RetryCause, type RetryDelayDeps, retryDelay } from '../process/retry-delay.ts';
 
@@ -33,39 +45,44 @@ export interface WaitDeps extends RetryDelayDeps {
 /** A received message and its decoded body. */
 export interface Received {
   readonly message: QueueMessage;
-  readonly envelope: Envelope;
+  readonly envelope: QueuedEnvelope;
 }
 
 /** The longest hop. It is the time that a backlog takes to notice a recovery, and it sets the cost of a long wait. */
 const LONGEST_HOP = seconds(300);
 
-/** Leaves the message in the queue, hidden for `wait`. */
-export async function hide(deps: WaitDeps, message: QueueMessage, wait: DurationMs): Promise<MessageOutcome> {
-  await deps.visibility.hide(message, wait);
+/** Leaves the message in the queue, hidden for `delay`. */
+export async function hide(deps: WaitDeps, message: QueueMessage, delay: DurationMs): Promise<MessageOutcome> {
+  await deps.visibility.hide(message, delay);
   return 'keep';
 }
 
 /** Delays a message that is not due, without an attempt. */
 export function waitUntil(deps: WaitDeps, received: Received, until: EpochMs): Promise<MessageOutcome> {
-  const { message, envelope } = received;
+  const { wait } = received.envelope;
   // A receive that only continues an earlier hop is not counted.
-  const receives = withoutHops(envelope, message).receives - (envelope.hop === undefined ? 0 : 1);
-  return hop(deps, received, until, receives);
+  const receives = withoutHops(wait, received.message).receives - (wait.hop === undefined ? 0 : 1);
+  return hop(deps, received, wait, until, receives);
 }
 
 /** Delays a message that has reserved a slot. */
-export function waitForSlot(deps: WaitDeps, received: Received, at: EpochMs): Promise<MessageOutcome> {
-  return mustHideForSlot(received)
-    ? hide(deps, received.message, between(deps.clock.now(), at))
-    : waitUntil(deps, received, at);
+export function waitForSlot(
+  deps: WaitDeps,
+  { message, envelope }: Received,
+  reserved: { readonly slot: Slot; readonly tenant: string | undefined },
+): Promise<MessageOutcome> {
+  const { at } = reserved.slot;
+  return mustHideForSlot({ message, envelope })
+    ? hide(deps, message, between(deps.clock.now(), at))
+    : waitUntil(deps, { message, envelope: { ...envelope, wait: withSlot(envelope.wait, reserved) } }, at);
 }
 
 /**
  * A hop of a redrive keeps `parked` only while the redrive has certainly not claimed the row. That is unknown for a
  * message that has been received before.
  */
-export const mustHideForSlot = ({ message, envelope }: Received): boolean =>
-  mustStay(envelope) || (envelope.parked !== undefined && message.receives > 1);
+export const mustHideForSlot = ({ message, envelope: { wait } }: Received): boolean =>
+  mustStay(wait) || (wait.parked !== undefined && message.receives > 1);
 
 /**
  * Deletes the message of a finished event, and delays any other.
@@ -74,23 +91,25 @@ export const mustHideForSlot = ({ message, envelope }: Received): boolean =>
  */
 export async function endMessage(
   deps: WaitDeps,
-  { message, envelope: arrived }: Received,
+  received: Received,
   rule: SourceRule<never> | undefined,
   outcome: EventOutcome,
   startedAt: EpochMs,
 ): Promise<MessageOutcome> {
-  const envelope = afterSlotWait(arrived, startedAt);
+  const { message } = received;
+  const arrived = received.envelope.wait;
+  const wait = afterSlotWait(arrived, startedAt);
   const isEarly = (arrived.notBefore ?? 0) > startedAt;
   // However short the wait, the message must change if it would otherwise be early again, or keep a used slot. Under a
   // rate limit, a redrive must also drop `parked` before it waits for a slot.
   const mustChange = isEarly || arrived.slot !== undefined || rule?.limit !== undefined;
-  const { receives } = withoutHops(envelope, message);
+  const { receives } = withoutHops(wait, message);
   const delayAfter = (cause: RetryCause): DurationMs =>
     retryDelay(deps, { rule, caller: { kind: 'worker', receives } }, cause);
-  const hopUntil = (notBefore: EpochMs, early?: Envelope['early']): Promise<MessageOutcome> =>
-    mustStay(envelope)
+  const hopUntil = (notBefore: EpochMs, early?: EarlyRetry): Promise<MessageOutcome> =>
+    mustStay(wait)
       ? hide(deps, message, between(deps.clock.now(), notBefore))
-      : hop(deps, { message, envelope: { ...afterClaim(envelope), notBefore, early } }, notBefore, receives);
+      : hop(deps, received, afterAttempt(wait, notBefore, early), notBefore, receives);
   switch (outcome.kind) {
     case 'processed':
     case 'duplicate':
@@ -116,7 +135,7 @@ export async function endMessage(
     case 'store-down':
       return hide(deps, message, delayAfter(outcome));
     case 'retry-later':
-      if (await postpone(deps, { message, envelope }, delayAfter(outcome))) return 'done';
+      if (await postpone(deps, received, wait, delayAfter(outcome))) return 'done';
       return hide(deps, message, delayAfter({ kind: 'not-postponed', retryAfterSeconds: outcome.retryAfterSeconds }));
     default:
       return assertNever(outcome);
@@ -127,34 +146,37 @@ export async function endMessage(
  * Whether the message must not hop. Release 0.3 takes each hop of a redrive for a new redrive, and would send an
  * unconfirmed event again for each.
  */
-const mustStay = ({ parked }: Envelope): boolean => parked?.reason === 'unconfirmed';
+const mustStay = ({ parked }: WaitState): boolean => parked?.reason === 'unconfirmed';
 
-/** Removes `parked`, because a redrive has reset the attempt count by now, and the new message must not reset it again. */
-const afterClaim = (envelope: Envelope): Envelope => ({ ...envelope, parked: undefined, early: undefined });
-
-/** Replaces the message. If SQS does not accept the new one, the old one is hidden instead. */
+/** Replaces the message with one that has the state `wait`. If SQS does not accept it, the old one is hidden instead. */
 async function hop(
   deps: WaitDeps,
-  { message, envelope }: Received,
+  received: Received,
+  wait: WaitState,
   until: EpochMs,
   receives: number,
 ): Promise<MessageOutcome> {
+  const { message } = received;
   const left = (): DurationMs => milliseconds(Math.max(0, between(deps.clock.now(), until)));
-  const next = { ...envelope, hop: { sentAt: withoutHops(envelope, message).sentAt, receives } };
-  const isSent = await resend(deps, { message, envelope: next }, milliseconds(Math.min(left(), LONGEST_HOP)));
+  const delay = milliseconds(Math.min(left(), LONGEST_HOP));
+  const isSent = await resend(deps, received, withHop(wait, message, receives), delay);
   return isSent ? 'done' : hide(deps, message, left());
 }
 
 /** Returns whether the new message was sent. */
-function postpone(deps: WaitDeps, { message, envelope }: Received, wait: DurationMs): Promise<boolean> {
+function postpone(deps: WaitDeps, received: Received, wait: WaitState, delay: DurationMs): Promise<boolean> {
   const now = deps.clock.now();
-  const later = { notBefore: plus(now, wait), postponedSince: envelope.postponedSince ?? now, hop: undefined };
-  return resend(deps, { message, envelope: { ...afterClaim(envelope), ...later } }, wait);
+  return resend(deps, received, afterPostponement(wait, plus(now, delay), now), delay);
 }
 
-async function resend(deps: WaitDeps, { message, envelope }: Received, delay: DurationMs): Promise<boolean> {
+async function resend(
+  deps: WaitDeps,
+  { message, envelope }: Received,
+  wait: WaitState,
+  delay: DurationMs,
+): Promise<boolean> {
   try {
-    await deps.events.send({ ...envelope, lineage: lineageOf(envelope, message, deps.clock.now()) }, delay);
+    await deps.events.send({ ...envelope, wait: withLineage(wait, message, deps.clock.now()) }, delay);
     return true;
   } catch (error) {
     if (!isOncehookError(error)) throw error;

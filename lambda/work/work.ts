@@ -22,7 +22,7 @@ import { isOncehookError } from '../core/errors.ts';
 import type { RuleLimit } from '../core/handler/rate-limit.ts';
 import type { EventOutcome, ParkReason } from '../core/outcome.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
-import { asReceived, type Envelope, toEnvelope } from '../core/queue/envelope.ts';
+import { type Envelope, type QueuedEnvelope, toDeadLetter, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { lineageOf } from '../core/queue/wait-state.ts';
@@ -71,7 +71,7 @@ export function createWork(deps: WorkDeps): Work {
   return async (message, invocation) => {
     const now = deps.clock.now();
     const queued = read(deps, message);
-    const queuedFor = between(lineageOf(queued ?? {}, message, now).since, now);
+    const queuedFor = between(lineageOf(queued?.wait ?? {}, message, now).since, now);
     if (queued === undefined) {
       deps.telemetry.eventDelayed?.(queuedFor);
       return hide(deps, message, UNREADABLE_WAIT);
@@ -87,8 +87,7 @@ export function createWork(deps: WorkDeps): Work {
     const rule = ruleOf(deps, envelope);
     if (outcome.kind === 'reserved') {
       deps.telemetry.eventDelayed?.(queuedFor);
-      const { slot, tenant } = outcome;
-      return waitForSlot(deps, { message, envelope: { ...envelope, slot, tenant } }, slot.at);
+      return waitForSlot(deps, { message, envelope }, outcome);
     }
     deps.recoveries.observe(rule, outcome, deps.clock.now());
     if (outcome.kind === 'in-progress' && outcome.scheduledAt !== undefined) deps.telemetry.eventDelayed?.(queuedFor);
@@ -104,9 +103,9 @@ export function createWork(deps: WorkDeps): Work {
 }
 
 /** When the message may be attempted. One that has a slot was already due, or was allowed an early retry. */
-function dueAtOf(deps: WorkDeps, envelope: Envelope, now: EpochMs): EpochMs {
-  const { slot, early, notBefore = now } = envelope;
-  if (slot !== undefined) return slotDueAt(envelope, limitFor(deps, envelope), now) ?? now;
+function dueAtOf(deps: WorkDeps, envelope: QueuedEnvelope, now: EpochMs): EpochMs {
+  const { slot, early, notBefore = now } = envelope.wait;
+  if (slot !== undefined) return slotDueAt(envelope.wait, limitFor(deps, envelope), now) ?? now;
   return notBefore > now && deps.recoveries.allowsEarly(ruleOf(deps, envelope), early, now) ? now : notBefore;
 }
 
@@ -125,7 +124,7 @@ function limitFor(deps: WorkDeps, envelope: Envelope): RuleLimit | undefined {
   return ruleOf(deps, { ...envelope, source: originalSource(envelope.source) })?.limit ?? limit;
 }
 
-function read(deps: WorkDeps, message: QueueMessage): Envelope | undefined {
+function read(deps: WorkDeps, message: QueueMessage): QueuedEnvelope | undefined {
   try {
     return decodeEnvelope(message.body);
   } catch (error) {
@@ -141,10 +140,10 @@ function read(deps: WorkDeps, message: QueueMessage): Envelope | undefined {
 /** Re-identifies a message queued under an earlier ID rule. An AWS failure becomes an outcome, and the message waits. */
 async function upgradeAndWorkOn(
   deps: WorkDeps,
-  queued: Envelope,
+  queued: QueuedEnvelope,
   message: QueueMessage,
   invocation: Invocation,
-): Promise<{ readonly envelope: Envelope; readonly outcome: WorkResult }> {
+): Promise<{ readonly envelope: QueuedEnvelope; readonly outcome: WorkResult }> {
   let envelope = queued;
   try {
     const source = deps.sources.get(queued.source);
@@ -167,7 +166,7 @@ type WorkResult = EventOutcome | Extract<Admission, { kind: 'reserved' }> | unde
 
 async function workOn(
   deps: WorkDeps,
-  envelope: Envelope,
+  envelope: QueuedEnvelope,
   message: QueueMessage,
   invocation: Invocation,
 ): Promise<WorkResult> {
@@ -179,7 +178,7 @@ async function workOn(
   if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
   const opened = await deps.open(source, envelope);
   const context = contextOf(deps, source, { message, envelope }, (reason, lastError) =>
-    park(deps, envelope, reason, lastError),
+    deps.deadLetters.send(toDeadLetter(envelope, reason, lastError)),
   );
   switch (opened.kind) {
     case 'event': {
@@ -195,7 +194,7 @@ async function workOn(
     case 'identified':
       if (!(await splitBatch(deps, source, envelope, opened))) return NOT_QUEUED;
       // A batch has its own inbox row only if it has, or once had, unusable entries. A redrive must finish that row.
-      if (opened.whole.body === undefined && envelope.parked === undefined) {
+      if (opened.whole.body === undefined && envelope.wait.parked === undefined) {
         await deps.onUnclaimed?.(envelope, undefined);
         return undefined;
       }
@@ -225,14 +224,6 @@ const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABL
 /** Parks an event that could not be claimed, and therefore gets no inbox row. */
 async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason): Promise<EventOutcome> {
   await deps.onUnclaimed?.(envelope, reason);
-  await park(deps, envelope, reason, undefined);
+  await deps.deadLetters.send(toDeadLetter(envelope, reason, undefined));
   return { kind: 'parked', reason, attempt: 0 };
 }
-
-/** Parks the envelope as it was first received, without its retry state, so that a redrive starts afresh. */
-const park = (
-  deps: WorkDeps,
-  envelope: Envelope,
-  reason: ParkReason,
-  lastError: Parameters<EventContext['park']>[1],
-): Promise<void> => deps.deadLetters.send({ ...asReceived(envelope), parked: { reason, lastError } });

@@ -54,7 +54,7 @@ export async function prepare(n: number): Promise<void> {
       receivedAt: epochMs(Date.now()),
       headers: {},
       body: { kind: 'inline', bytes: Buffer.from('{"data":{}}') },
-      parked: { reason: 'permanent', lastError: undefined },
+      wait: { parked: { reason: 'permanent', lastError: undefined } },
       ...changes,
     });
   await deliver('shop', ofShop(`msg_done_${n}`, 'paid'));

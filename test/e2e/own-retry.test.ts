@@ -169,7 +169,7 @@ describe('a GitHub push', () => {
     });
 
     const envelope = await parkedEnvelope('octo/fails');
-    expect(envelope?.parked).toEqual({
+    expect(envelope?.wait?.parked).toEqual({
       reason: 'max-attempts',
       lastError: { name: 'Error', message: 'the ledger is closed' },
     });
@@ -197,8 +197,8 @@ describe('a GitHub push', () => {
       await becomes(repository, { status: 'parked', failures, lastError: { name: 'Crashed' } });
 
       const envelope = await parkedEnvelope(repository);
-      expect(envelope?.parked?.reason).toBe('crashes');
-      expect(envelope?.parked?.lastError?.message).toContain(
+      expect(envelope?.wait?.parked?.reason).toBe('crashes');
+      expect(envelope?.wait?.parked?.lastError?.message).toContain(
         `${MAX_ATTEMPTS - failures} of ${MAX_ATTEMPTS} attempts ended`,
       );
       expect(envelope === undefined ? undefined : bytesOf(envelope)).toBe(deliveries.get(repository)?.body);

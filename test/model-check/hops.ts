@@ -23,7 +23,7 @@ export const copyMessages: Role = {
   name: 'copy',
   async act(context) {
     const messages = messagesIn(context, config.eventsQueueUrl);
-    if (messages.some(({ body }) => decodeEnvelope(body).hop === undefined)) throw new Error('expected only hops');
+    if (messages.some(({ body }) => decodeEnvelope(body).wait.hop === undefined)) throw new Error('expected only hops');
     const copies = messages.map((message) => ({ ...message, id: `copy of ${message.id}` }));
     change(context, { queues: { ...context.state.queues, [config.eventsQueueUrl]: [...messages, ...copies] } });
   },

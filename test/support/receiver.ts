@@ -6,9 +6,10 @@ import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { HISTORY } from '../../lambda/contract.ts';
 import type { EventOutcome, Rejection } from '../../lambda/core/outcome.ts';
 import type { EndedEvent, Telemetry } from '../../lambda/core/ports.ts';
-import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import type { QueuedEnvelope } from '../../lambda/core/queue/envelope.ts';
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { MessageOutcome } from '../../lambda/core/queue/queue-message.ts';
+import type { WaitState } from '../../lambda/core/queue/wait-state.ts';
 import { epochMs, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
@@ -34,8 +35,9 @@ export interface Receiver {
   readonly queues: MemoryQueues;
   /** Bodies that did not fit a message, by key. */
   readonly stored: ReadonlyMap<string, Uint8Array>;
-  readonly queued: () => readonly Envelope[];
-  readonly parked: () => readonly Envelope[];
+  readonly queued: () => readonly QueuedEnvelope[];
+  /** The dead letters, each with the reason why it was parked. */
+  readonly parked: () => readonly (QueuedEnvelope & Pick<WaitState, 'parked'>)[];
   /** Gives the worker the next visible message. */
   work(queue?: string): Promise<MessageOutcome | 'nothing'>;
   /** Gives the worker every visible message. */
@@ -131,7 +133,11 @@ export async function createReceiver(
     queues,
     stored: objects.stored,
     queued: () => queues.messages(EVENTS).map(({ body }) => decodeEnvelope(body)),
-    parked: () => queues.messages(DEAD_LETTERS).map(({ body }) => decodeEnvelope(body)),
+    parked: () =>
+      queues.messages(DEAD_LETTERS).map(({ body }) => {
+        const envelope = decodeEnvelope(body);
+        return { ...envelope, parked: envelope.wait.parked };
+      }),
     warnings,
     logged,
     setRelease(release) {

@@ -66,7 +66,8 @@ export function createDeadLetters(client: Client, url: string, bodies?: Pick<Bod
   };
 }
 
-const groupOf = ({ source, tenant }: Envelope): string => (tenant === undefined ? source : `${source}#${tenant}`);
+const groupOf = ({ source, wait }: Envelope): string =>
+  wait?.tenant === undefined ? source : `${source}#${wait.tenant}`;
 
 /** @param groups The group ID of each message. */
 async function sendInBatches(

@@ -3,8 +3,8 @@ import { OncehookError } from '../errors.ts';
 import type { EarlierId } from '../event.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import { type DurationMs, milliseconds } from '../time.ts';
-import type { Envelope, EnvelopeBody } from './envelope.ts';
-import type { WaitState } from './wait-state.ts';
+import type { Envelope, EnvelopeBody, QueuedEnvelope } from './envelope.ts';
+import type { CompleteWaitState, Parked, WaitState } from './wait-state.ts';
 
 /**
  * The envelope's format version. Increase it for a change that older code must not read, and keep reading every older
@@ -25,7 +25,7 @@ const { text: textIn, count: countIn, time: timeIn, optional } = createFieldRead
 
 /** Serializes an envelope as JSON, with the raw bytes in base64. */
 export function encodeEnvelope(envelope: Envelope): string {
-  const { types, body, parked } = envelope;
+  const { types, body, wait = {} } = envelope;
   const [type, ...baseTypes] = types;
   return JSON.stringify({
     v: envelope.decodedOffset === undefined ? VERSION : DECODED_VERSION,
@@ -38,11 +38,7 @@ export function encodeEnvelope(envelope: Envelope): string {
     ...(baseTypes.length === 0 ? {} : { baseTypes }),
     receivedAtMs: envelope.receivedAt,
     eventTimeMs: envelope.occurredAt,
-    notBeforeMs: envelope.notBefore,
-    postponedSinceMs: envelope.postponedSince,
-    ...encodeWaitState(envelope),
-    ...(envelope.force ? { force: true } : {}),
-    ...(parked === undefined ? {} : { reason: parked.reason, lastError: parked.lastError }),
+    ...encodeWaitState(wait),
     itemIndex: envelope.itemIndex,
     contentEncoding: envelope.contentEncoding,
     queryHash: envelope.queryHash,
@@ -54,7 +50,7 @@ export function encodeEnvelope(envelope: Envelope): string {
 }
 
 /** @throws OncehookError `MESSAGE_UNREADABLE`. The message names the invalid field, but never its value. */
-export function decodeEnvelope(text: string): Envelope {
+export function decodeEnvelope(text: string): QueuedEnvelope {
   const fields = recordOf(parse(text), 'no object');
   if (fields['v'] !== VERSION && fields['v'] !== DECODED_VERSION) {
     throw unreadable(
@@ -75,42 +71,49 @@ export function decodeEnvelope(text: string): Envelope {
     headers: headersIn(fields),
     body: bodyIn(fields),
     ...(fields['v'] === DECODED_VERSION && { decodedOffset: countIn(fields, 'decodedOffset') }),
-    notBefore: optional(fields, 'notBeforeMs', timeIn),
-    postponedSince: optional(fields, 'postponedSinceMs', timeIn),
-    ...waitStateIn(fields),
-    force: fields['force'] === true,
-    parked: parkedIn(fields),
+    wait: waitStateIn(fields),
   };
 }
 
-const encodeWaitState = ({ lineage, hop, early, slot, tenant }: WaitState): Fields => ({
-  lineage: lineage && { id: lineage.id, sinceMs: lineage.since, slotWaitMs: lineage.slotWait },
-  hop: hop && { sentAtMs: hop.sentAt, receives: hop.receives },
-  early: early && { failedAtMs: early.failedAt, fromMs: early.from },
-  slot: slot && { perSecond: slot.perSecond, atMs: slot.at, sinceMs: slot.since },
-  tenant,
-});
+/** The state is stored among the envelope's own fields, where every release reads it. */
+function encodeWaitState(wait: WaitState): Fields {
+  const { lineage, hop, early, slot, parked } = wait;
+  const stored: Readonly<Record<keyof WaitState, Fields>> = {
+    notBefore: { notBeforeMs: wait.notBefore },
+    postponedSince: { postponedSinceMs: wait.postponedSince },
+    lineage: { lineage: lineage && { id: lineage.id, sinceMs: lineage.since, slotWaitMs: lineage.slotWait } },
+    hop: { hop: hop && { sentAtMs: hop.sentAt, receives: hop.receives } },
+    early: { early: early && { failedAtMs: early.failedAt, fromMs: early.from } },
+    slot: { slot: slot && { perSecond: slot.perSecond, atMs: slot.at, sinceMs: slot.since } },
+    tenant: { tenant: wait.tenant },
+    force: wait.force ? { force: true } : {},
+    parked: { reason: parked?.reason, lastError: parked?.lastError },
+  };
+  return Object.assign({}, ...Object.values(stored));
+}
 
 const durationIn = (fields: Fields, name: string): DurationMs => milliseconds(countIn(fields, name));
 
-function waitStateIn(fields: Fields): WaitState {
+function waitStateIn(fields: Fields): CompleteWaitState {
+  const notBefore = optional(fields, 'notBeforeMs', timeIn);
+  const postponedSince = optional(fields, 'postponedSinceMs', timeIn);
   const [lineage, hop, early, slot] = ['lineage', 'hop', 'early', 'slot'].map((name) =>
     optional(fields, name, () => recordOf(fields[name], `no object in ${name}`)),
   );
   return {
-    ...(lineage && {
-      lineage: {
-        id: textIn(lineage, 'id'),
-        since: timeIn(lineage, 'sinceMs'),
-        slotWait: optional(lineage, 'slotWaitMs', durationIn),
-      },
-    }),
-    ...(hop && { hop: { sentAt: optional(hop, 'sentAtMs', timeIn), receives: countIn(hop, 'receives') } }),
-    ...(early && { early: { failedAt: timeIn(early, 'failedAtMs'), from: timeIn(early, 'fromMs') } }),
-    ...(slot && {
-      slot: { perSecond: Number(slot['perSecond']), at: timeIn(slot, 'atMs'), since: timeIn(slot, 'sinceMs') },
-    }),
-    ...(fields['tenant'] !== undefined && { tenant: textIn(fields, 'tenant') }),
+    notBefore,
+    postponedSince,
+    lineage: lineage && {
+      id: textIn(lineage, 'id'),
+      since: timeIn(lineage, 'sinceMs'),
+      slotWait: optional(lineage, 'slotWaitMs', durationIn),
+    },
+    hop: hop && { sentAt: optional(hop, 'sentAtMs', timeIn), receives: countIn(hop, 'receives') },
+    early: early && { failedAt: timeIn(early, 'failedAtMs'), from: timeIn(early, 'fromMs') },
+    slot: slot && { perSecond: Number(slot['perSecond']), at: timeIn(slot, 'atMs'), since: timeIn(slot, 'sinceMs') },
+    tenant: optional(fields, 'tenant', textIn),
+    force: fields['force'] === true,
+    parked: parkedIn(fields),
   };
 }
 
@@ -169,7 +172,7 @@ function bodyIn(fields: Fields): EnvelopeBody {
 }
 
 // The reason is not validated, so that one written by a later release can still be shown to operators.
-function parkedIn(fields: Fields): Envelope['parked'] {
+function parkedIn(fields: Fields): Parked | undefined {
   if (fields['reason'] === undefined) return undefined;
   const lastError = optional(fields, 'lastError', (all, name): FailureSummary => {
     const error = recordOf(all[name], `no object in ${name}`);

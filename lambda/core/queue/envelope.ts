@@ -8,8 +8,7 @@
 import type { InboundEvent } from '../event.ts';
 import { inboxKey } from '../inbox/inbox-key.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
-import { type EpochMs, plus } from '../time.ts';
-import { slotWaitOf, type WaitState } from './wait-state.ts';
+import { forDeadLetter, type WaitState } from './wait-state.ts';
 
 /** The S3 location of a body that is not inline in the message. */
 export interface StoredBody {
@@ -25,20 +24,17 @@ export const isStored = (body: EnvelopeBody): body is Extract<EnvelopeBody, { re
   body.kind === 'stored';
 
 /** A queued event: its metadata, the delivery's raw bytes, and any retry or parking state added since. */
-export interface Envelope
-  extends WaitState,
-    Omit<InboundEvent, 'key' | 'body' | 'rawBody' | 'packedBody' | 'bodyHash'> {
+export interface Envelope extends Omit<InboundEvent, 'key' | 'body' | 'rawBody' | 'packedBody' | 'bodyHash'> {
   readonly body: EnvelopeBody;
   /** Set if the body is a {@link InboundEvent.packedBody}: the byte offset of the decoded payload. */
   readonly decodedOffset?: number | undefined;
-  /** The worker does not process the event before this time. It allows longer waits than an SQS delay. */
-  readonly notBefore?: EpochMs | undefined;
-  /** When the event was first postponed, for example by `RetryLater`. */
-  readonly postponedSince?: EpochMs | undefined;
-  /** An operator forced the redrive, so the event is processed regardless of its age. */
-  readonly force?: boolean | undefined;
-  /** Why the event was parked. Present on a dead letter and on a redriven message. */
-  readonly parked?: { readonly reason: ParkReason; readonly lastError: FailureSummary | undefined } | undefined;
+  /** Absent for an event as it was received. */
+  readonly wait?: WaitState | undefined;
+}
+
+/** An envelope that was read from a message. It always has a waiting state, which may be empty. */
+export interface QueuedEnvelope extends Envelope {
+  readonly wait: WaitState;
 }
 
 export const toEnvelope = ({
@@ -67,30 +63,17 @@ export const unpackBody = ({ decodedOffset }: Envelope, bytes: Uint8Array): Unpa
     : { rawBody: bytes.subarray(0, decodedOffset), decoded: bytes.subarray(decodedOffset), packedBody: bytes };
 
 /** Returns the envelope as it was first received, without retry or parking state. */
-export const asReceived = ({
-  notBefore: _notBefore,
-  postponedSince: _postponedSince,
-  force: _force,
-  parked: _parked,
-  lineage: _lineage,
-  hop: _hop,
-  early: _early,
-  slot: _slot,
-  tenant: _tenant,
-  ...envelope
-}: Envelope): Envelope => envelope;
+export const asReceived = ({ wait: _wait, ...envelope }: Envelope): Envelope => envelope;
 
-/** Ends a wait for a slot at `now`. The wait does not count toward the time limit of postponements. */
-export function afterSlotWait(envelope: Envelope, now: EpochMs): Envelope {
-  const { slot, lineage, postponedSince } = envelope;
-  if (slot === undefined) return envelope;
-  return {
-    ...envelope,
-    slot: undefined,
-    lineage: lineage && { ...lineage, slotWait: slotWaitOf(envelope, now) },
-    postponedSince: postponedSince === undefined ? undefined : plus(postponedSince, slotWaitOf({ slot }, now)),
-  };
-}
+/** Returns the envelope as it was first received, with the reason why it is parked. */
+export const toDeadLetter = (
+  envelope: Envelope,
+  reason: ParkReason,
+  lastError: FailureSummary | undefined,
+): Envelope => ({
+  ...envelope,
+  wait: forDeadLetter({ reason, lastError }),
+});
 
 /** Rebuilds the event from its envelope. @param body The event's entry in the parsed delivery. */
 export const fromEnvelope = (

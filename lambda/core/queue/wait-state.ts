@@ -1,7 +1,14 @@
 /**
- * The fields that the worker adds to a message when it sends it again; see `work/wait.ts`. They are optional, and
- * release 0.3 ignores them.
+ * The state that a message gathers while it waits, and every transition of that state. `work/wait.ts` decides which
+ * transition applies.
+ *
+ * An envelope holds the state as `wait`. Dead letters, redrives, repairs and history records drop it as a whole, so a
+ * field reaches them only if a transition here names it.
+ *
+ * To add a field, declare it in `WaitState`. The compiler then asks whether it outlasts an attempt (`afterAttempt`), and
+ * how it is stored (`envelope-codec.ts`). It must be optional, because earlier releases ignore and drop it.
  */
+import type { FailureSummary, ParkReason } from '../outcome.ts';
 import { between, type DurationMs, days, type EpochMs, milliseconds, plus } from '../time.ts';
 import type { QueueMessage } from './queue-message.ts';
 
@@ -46,14 +53,30 @@ export interface Slot {
   readonly since: EpochMs;
 }
 
+export interface Parked {
+  readonly reason: ParkReason;
+  readonly lastError: FailureSummary | undefined;
+}
+
 export interface WaitState {
+  /** The worker does not process the event before this time. It allows longer waits than an SQS delay. */
+  readonly notBefore?: EpochMs | undefined;
+  /** When the event was first postponed, for example by `RetryLater`. */
+  readonly postponedSince?: EpochMs | undefined;
   readonly lineage?: Lineage | undefined;
   readonly hop?: Hop | undefined;
   readonly early?: EarlyRetry | undefined;
   readonly slot?: Slot | undefined;
   /** The hash of the rate limit's `key`. It selects the message group. */
   readonly tenant?: string | undefined;
+  /** An operator forced the redrive, so the event is processed regardless of its age. */
+  readonly force?: boolean | undefined;
+  /** Why the event was parked. Present on a dead letter and on a redriven message. */
+  readonly parked?: Parked | undefined;
 }
+
+/** A state that names every field, so that code which forgets one does not compile. */
+export type CompleteWaitState = { readonly [F in keyof Required<WaitState>]: WaitState[F] };
 
 /** The message's sent time, and its receive count including this receive, as if it had never hopped. */
 export const withoutHops = ({ hop }: WaitState, { sentAt, receives }: QueueMessage): Hop =>
@@ -66,3 +89,76 @@ export const lineageOf = ({ lineage }: WaitState, { messageId, sentAt }: QueueMe
 /** How long the event has waited for slots in total. */
 export const slotWaitOf = ({ lineage, slot }: WaitState, now: EpochMs): DurationMs =>
   milliseconds((lineage?.slotWait ?? 0) + Math.max(0, between(slot?.since ?? now, now)));
+
+/** The state of an event's first message. */
+export const forFirstMessage = (tenant: string | undefined): WaitState => ({ tenant });
+
+/** A dead letter keeps nothing of its wait, so that a redrive starts afresh. */
+export const forDeadLetter = (parked: Parked): WaitState => ({ parked });
+
+/**
+ * A redrive keeps only the park reason, by which the worker recognizes it. A message that SQS moved to the dead-letter
+ * queue has none.
+ */
+export const forRedrive = ({ parked }: WaitState, force: boolean): WaitState => ({
+  parked: parked ?? { reason: 'receives', lastError: undefined },
+  force,
+});
+
+/** A replay is processed regardless of the event's age. */
+export const FOR_REPLAY: WaitState = { force: true };
+
+/** Makes the first message of a batch's entry a redrive; see `work/split-batch.ts`. */
+export const withParked = (wait: WaitState, parked: Parked | undefined): WaitState => ({ ...wait, parked });
+
+/** Starts or continues a wait for a slot. */
+export const withSlot = (wait: WaitState, { slot, tenant }: Pick<CompleteWaitState, 'slot' | 'tenant'>): WaitState => ({
+  ...wait,
+  slot,
+  tenant,
+});
+
+/** Ends a wait for a slot at `now`. The wait does not count toward the time limit of postponements. */
+export function afterSlotWait(wait: WaitState, now: EpochMs): WaitState {
+  const { slot, lineage, postponedSince } = wait;
+  if (slot === undefined) return wait;
+  return {
+    ...wait,
+    slot: undefined,
+    lineage: lineage && { ...lineage, slotWait: slotWaitOf(wait, now) },
+    postponedSince: postponedSince === undefined ? undefined : plus(postponedSince, slotWaitOf({ slot }, now)),
+  };
+}
+
+/** Schedules the next attempt, after one that left the event unfinished. */
+export const afterAttempt = (wait: WaitState, notBefore: EpochMs, early?: EarlyRetry): CompleteWaitState => ({
+  notBefore,
+  postponedSince: wait.postponedSince,
+  lineage: wait.lineage,
+  hop: wait.hop,
+  early,
+  slot: wait.slot,
+  tenant: wait.tenant,
+  force: wait.force,
+  // A redrive has reset the attempt count by now, and the new message must not reset it again.
+  parked: undefined,
+});
+
+/** Schedules the next attempt after an uncounted one. The new message has its own sent time and receive count. */
+export const afterPostponement = (wait: WaitState, notBefore: EpochMs, now: EpochMs): WaitState => ({
+  ...afterAttempt(wait, notBefore),
+  postponedSince: wait.postponedSince ?? now,
+  hop: undefined,
+});
+
+/** Keeps the sent time of `message` for the hop that replaces it. @param receives The receives that count so far. */
+export const withHop = (wait: WaitState, message: QueueMessage, receives: number): WaitState => ({
+  ...wait,
+  hop: { sentAt: withoutHops(wait, message).sentAt, receives },
+});
+
+/** Passes the lineage of `message` to the message that replaces it. */
+export const withLineage = (wait: WaitState, message: QueueMessage, now: EpochMs): WaitState => ({
+  ...wait,
+  lineage: lineageOf(wait, message, now),
+});

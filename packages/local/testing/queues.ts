@@ -47,7 +47,7 @@ export function createQueues(clock: Clock, onSend: (message: QueuedMessage) => v
     const times = { sentAtMs, visibleAtMs: sentAtMs + delaySeconds * 1000, firstReceivedAtMs: undefined };
     sent += 1;
     // A hop keeps the place of the message that it replaces, so that hops do not change the order of outcomes.
-    const isHop = content.queue === QUEUES.events.name && decodeEnvelope(content.body).hop !== undefined;
+    const isHop = content.queue === QUEUES.events.name && decodeEnvelope(content.body).wait.hop !== undefined;
     const message = { ...content, ...times, id: randomUUID(), rank: isHop ? receivedRank : sent, receives: 0 };
     messages.set(message.id, message);
     return message;

@@ -157,8 +157,8 @@ const describeMessage = ({ body, attributes: { topic = '', group } }: QueuedMess
 function describeParked({ queue, body, attributes }: QueuedMessage): TestParked {
   const { id = '', topic = '', reason = 'receives' } = attributes;
   if (queue === QUEUES.outbox.dlq) return { source: OUTBOX_SOURCE, id, type: topic, reason };
-  const { source, eventId, types, parked } = decodeEnvelope(body);
-  return { source, id: eventId, type: types[0], reason: parked?.reason ?? reason };
+  const { source, eventId, types, wait } = decodeEnvelope(body);
+  return { source, id: eventId, type: types[0], reason: wait.parked?.reason ?? reason };
 }
 
 const unknownName = (kind: string, name: string, known: readonly string[]): UserError =>

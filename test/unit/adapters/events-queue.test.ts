@@ -67,12 +67,12 @@ describe('the body of a queued event', () => {
     const { events, deadLetters, queues, puts } = make();
     const envelope = anEventOf(MAX_INLINE_MESSAGE_BYTES);
     const worst = '\u0000'.repeat(300);
-    const later = { ...envelope, notBefore: 1_796_083_200_000 as never, postponedSince: 1_796_083_200_000 as never };
+    const later = { notBefore: 1_796_083_200_000 as never, postponedSince: 1_796_083_200_000 as never };
 
-    await events.send(later, seconds(1));
+    await events.send({ ...envelope, wait: later }, seconds(1));
     await deadLetters.send({
-      ...later,
-      parked: { reason: 'retry-later-too-long', lastError: { name: worst, message: worst } },
+      ...envelope,
+      wait: { ...later, parked: { reason: 'retry-later-too-long', lastError: { name: worst, message: worst } } },
     });
 
     expect(puts()).toBe(0);

@@ -81,7 +81,7 @@ async function aScene() {
   const parked = (eventId: string, reason: 'permanent' | 'expired') =>
     encodeEnvelope({
       ...toEnvelope(anEvent({ eventId, headers: { 'webhook-id': eventId } })),
-      parked: { reason, lastError: { name: 'Permanent', message: 'no such account' } },
+      wait: { parked: { reason, lastError: { name: 'Permanent', message: 'no such account' } } },
     });
   scene.queues.eventsDlq.put(parked('evt_parked', 'permanent'));
   scene.queues.eventsDlq.put(parked('evt_old', 'expired'));

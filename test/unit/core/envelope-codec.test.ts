@@ -18,10 +18,12 @@ const FULL = {
   itemIndex: 3,
   headers: { 'x-github-event': 'issues' },
   body: { kind: 'inline', bytes: Buffer.from('{"a":1}') },
-  notBefore: 1_796_083_260_000,
-  postponedSince: 1_796_083_200_000,
-  force: true,
-  parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'boom' } },
+  wait: {
+    notBefore: 1_796_083_260_000,
+    postponedSince: 1_796_083_200_000,
+    force: true,
+    parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'boom' } },
+  },
 } as unknown as Envelope;
 
 const LEAST = {
@@ -34,10 +36,12 @@ const LEAST = {
   itemIndex: undefined,
   headers: {},
   body: { kind: 'stored', bucket: 'bodies', key: 'stripe/abc' },
-  notBefore: undefined,
-  postponedSince: undefined,
-  force: false,
-  parked: undefined,
+  wait: {
+    notBefore: undefined,
+    postponedSince: undefined,
+    force: false,
+    parked: undefined,
+  },
 } as unknown as Envelope;
 
 const LIST = {
@@ -69,7 +73,7 @@ describe('a version 1 envelope', () => {
   });
 
   it('keeps an unknown parking reason, which is only shown to operators', () => {
-    expect(decodeEnvelope(golden('event-v1.json').replace('max-attempts', 'future-reason')).parked?.reason).toBe(
+    expect(decodeEnvelope(golden('event-v1.json').replace('max-attempts', 'future-reason')).wait.parked?.reason).toBe(
       'future-reason',
     );
   });

@@ -136,7 +136,7 @@ describe('a delivery whose handler fails', () => {
       [503, 'retry-later'],
     ]);
     expect(asking.headers['retry-after']).toBe('60');
-    expect(receiver.queued()).toMatchObject([{ notBefore: receiver.clock.now() + 60_000 }]);
+    expect(receiver.queued()).toMatchObject([{ wait: { notBefore: receiver.clock.now() + 60_000 } }]);
   });
 });
 

@@ -53,7 +53,8 @@ describe.each(['queued', 'inline'] as const)(
       const { deliver, counts, parked, queues } = await start('body-hash');
       await deliver(1, 2, 3);
 
-      for (const envelope of parked()) queues.put(EVENTS, encodeEnvelope({ ...envelope, force: true }));
+      for (const envelope of parked())
+        queues.put(EVENTS, encodeEnvelope({ ...envelope, wait: { ...envelope.wait, force: true } }));
       await deliver();
       await deliver(1, 2, 3);
 

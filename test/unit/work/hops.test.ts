@@ -121,7 +121,10 @@ describe('a redrive that fails for long', () => {
     const backlog = await failing();
     const body = { kind: 'inline', bytes: Buffer.from('{"id":"e1","type":"note"}') } as const;
     const event = { source: 'shop', eventId: 'e1', types: ['note'], receivedAt: T0, headers: {}, body } as const;
-    backlog.queues.put(EVENTS, encodeEnvelope({ ...event, force: true, parked: { reason, lastError: undefined } }));
+    backlog.queues.put(
+      EVENTS,
+      encodeEnvelope({ ...event, wait: { force: true, parked: { reason, lastError: undefined } } }),
+    );
     await backlog.runUntil(1000);
     return backlog;
   }
@@ -129,7 +132,7 @@ describe('a redrive that fails for long', () => {
   it('hops as an ordinary message, so that release 0.3 does not take it for a new redrive', async () => {
     const backlog = await redriven('permanent');
 
-    expect(backlog.queued()).toMatchObject([{ parked: undefined, force: true, hop: { sentAt: T0 } }]);
+    expect(backlog.queued()).toMatchObject([{ wait: { parked: undefined, force: true, hop: { sentAt: T0 } } }]);
   });
 
   it('stays hidden if the event was unconfirmed', async () => {

@@ -83,7 +83,7 @@ describe('rateLimit', () => {
     expect(
       backlog
         .queued()
-        .map(({ slot }) => (slot?.at ?? 0) - T0)
+        .map(({ wait }) => (wait.slot?.at ?? 0) - T0)
         .toSorted((a, b) => a - b),
     ).toEqual([500, 1000, 1500, 2000, 2500, 3000]);
   });
@@ -302,11 +302,11 @@ describe('a wait for a slot', () => {
     await backlog.deliver('e0');
     const body = { kind: 'inline', bytes: Buffer.from('{"id":"e1","type":"note"}') } as const;
     const event = { source: 'shop', eventId: 'e1', types: ['note'], receivedAt: T0, headers: {}, body } as const;
-    backlog.queues.put(EVENTS, encodeEnvelope({ ...event, parked: { reason, lastError: undefined } }));
+    backlog.queues.put(EVENTS, encodeEnvelope({ ...event, wait: { parked: { reason, lastError: undefined } } }));
 
     await backlog.runUntil(5);
     expect(backlog.queues.messages(EVENTS)).toMatchObject([{ receives }]);
-    expect(backlog.queued()).toMatchObject([{ parked: { reason } }]);
+    expect(backlog.queued()).toMatchObject([{ wait: { parked: { reason } } }]);
     await backlog.runUntil(10);
 
     expect(times(backlog)).toEqual([0, 10]);

@@ -72,9 +72,9 @@ describe('a redrive', () => {
   it('of two dead letters for one event does not restart the attempts endlessly', async () => {
     const receiver = await make(boom);
     const parked = { reason: 'max-attempts', lastError: undefined } as const;
-    putEnvelope(receiver, { parked });
+    putEnvelope(receiver, { wait: { parked } });
     receiver.clock.advance(1);
-    putEnvelope(receiver, { parked });
+    putEnvelope(receiver, { wait: { parked } });
 
     for (let n = 0; n < 100 && receiver.queues.messages(EVENTS).length > 0; n += 1) {
       await receiver.work();
@@ -88,11 +88,11 @@ describe('a redrive', () => {
 
   it('no longer counts as a redrive once RetryLater has requeued it', async () => {
     const receiver = await make((attempt) => (attempt === 1 ? new RetryLater(60, 'not yet') : undefined));
-    putEnvelope(receiver, { parked: { reason: 'permanent', lastError: undefined } });
+    putEnvelope(receiver, { wait: { parked: { reason: 'permanent', lastError: undefined } } });
 
     await receiver.work();
 
-    expect(receiver.queued()).toMatchObject([{ parked: undefined }]);
+    expect(receiver.queued()).toMatchObject([{ wait: { parked: undefined } }]);
   });
 
   it('is needed to retry a parked event: messages that were queued before the parking make no attempt', async () => {
@@ -141,8 +141,8 @@ describe('a redrive', () => {
 
   it('with force applies the event once, regardless of its age', async () => {
     const receiver = await make();
-    putEnvelope(receiver, { force: true, receivedAt: 1 as never });
-    putEnvelope(receiver, { force: true, receivedAt: 1 as never });
+    putEnvelope(receiver, { wait: { force: true }, receivedAt: 1 as never });
+    putEnvelope(receiver, { wait: { force: true }, receivedAt: 1 as never });
 
     await receiver.work();
     await receiver.work();

@@ -177,7 +177,7 @@ describe("RetryLater in a queued event's handler", () => {
     await send(receiver);
 
     expect(await receiver.work()).toBe('done');
-    expect(receiver.queued()).toMatchObject([{ notBefore: begun + 3_600_000, postponedSince: begun }]);
+    expect(receiver.queued()).toMatchObject([{ wait: { notBefore: begun + 3_600_000, postponedSince: begun } }]);
 
     // SQS can delay a message by at most 15 minutes. It then hops for the remainder, without claiming the event.
     receiver.clock.advance(900_000);
@@ -216,7 +216,7 @@ describe("RetryLater in a queued event's handler", () => {
     }
 
     expect(receiver.parked()).toMatchObject([
-      { notBefore: undefined, postponedSince: undefined, parked: { reason: 'retry-later-too-long' } },
+      { wait: { notBefore: undefined, postponedSince: undefined, parked: { reason: 'retry-later-too-long' } } },
     ]);
     ready = true;
     receiver.redrive();

@@ -8,12 +8,12 @@ export const BODY = '{"type":"slip.credited","secret":"a private body"}';
 export const parked = (eventId: string, changes: Partial<Envelope> = {}): string =>
   encodeEnvelope({
     ...toEnvelope(anEvent({ eventId, rawBody: Buffer.from(BODY) })),
-    parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'the ledger is closed' } },
+    wait: { parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'the ledger is closed' } } },
     ...changes,
   });
 
 export const expired = (eventId: string, source = 'bazaar'): string =>
-  parked(eventId, { source, parked: { reason: 'expired', lastError: undefined } });
+  parked(eventId, { source, wait: { parked: { reason: 'expired', lastError: undefined } } });
 
 type Deployment = Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 

@@ -45,12 +45,12 @@ it.each([
 });
 
 it('an ambiguous event is redriven only with --process-ambiguous and a confirmation', async () => {
-  dlq().put(parked('evt_1', { parked: { reason: 'ambiguous-id', lastError: undefined } }));
+  dlq().put(parked('evt_1', { wait: { parked: { reason: 'ambiguous-id', lastError: undefined } } }));
 
   expect((await run('redrive', '--all', '--process-expired', '--yes')).code).toBe(2);
   expect((await run('redrive', '--all', '--process-ambiguous')).code).toBe(1);
   expect((await run('redrive', '--all', '--process-ambiguous', '--yes')).code).toBe(0);
-  expect(scene.queues.events.sent.map(({ body }) => decodeEnvelope(body).force)).toEqual([true]);
+  expect(scene.queues.events.sent.map(({ body }) => decodeEnvelope(body).wait.force)).toEqual([true]);
 });
 
 it('a redriven event has its source as its fair-queue group', async () => {

@@ -38,7 +38,11 @@ describe('dlq list', () => {
     const message = '1 of 3 entries cannot be used. 1: the event has no type';
     const lastError = { name: 'Permanent', message };
     dlq().put(
-      parked('body_ab_all', { types: ['delivery'], itemIndex: 'all', parked: { reason: 'permanent', lastError } }),
+      parked('body_ab_all', {
+        types: ['delivery'],
+        itemIndex: 'all',
+        wait: { parked: { reason: 'permanent', lastError } },
+      }),
     );
 
     const { printed } = await run('list');

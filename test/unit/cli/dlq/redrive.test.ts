@@ -25,7 +25,7 @@ describe('dlq redrive', () => {
     const sent = scene.queues.events.sent.map(({ body }) => decodeEnvelope(body));
     expect(sent.map(({ eventId }) => eventId).sort()).toEqual(Array.from({ length: 25 }, (_, n) => `evt_${n}`).sort());
     for (const envelope of sent) {
-      expect(envelope).toMatchObject({ parked: { reason: 'max-attempts' }, force: false, notBefore: undefined });
+      expect(envelope.wait).toMatchObject({ parked: { reason: 'max-attempts' }, force: false, notBefore: undefined });
       expect(envelope.body).toEqual({ kind: 'inline', bytes: Buffer.from(BODY) });
     }
   });
@@ -111,7 +111,9 @@ describe('dlq redrive', () => {
     expect([unasked.code, unasked.noted.at(-1)]).toEqual([1, expect.stringContaining('Add --yes')]);
     expect(code).toBe(0);
     expect(
-      scene.queues.events.sent.map(({ body }) => decodeEnvelope(body)).map(({ eventId, force }) => [eventId, force]),
+      scene.queues.events.sent
+        .map(({ body }) => decodeEnvelope(body))
+        .map(({ eventId, wait }) => [eventId, wait.force]),
     ).toEqual([
       ['evt_1', true],
       ['evt_2', false],

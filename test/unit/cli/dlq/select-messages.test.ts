@@ -118,7 +118,7 @@ describe('DLQ filters', () => {
   beforeEach(() => {
     dlq().put(parked('evt_1'));
     dlq().put(parked('evt_2', { source: 'shopify', types: ['orders/paid'] }));
-    dlq().put(parked('evt_3', { source: 'shopify', parked: { reason: 'no-handler', lastError: undefined } }));
+    dlq().put(parked('evt_3', { source: 'shopify', wait: { parked: { reason: 'no-handler', lastError: undefined } } }));
     dlq().put('no envelope');
   });
 
