@@ -1,12 +1,9 @@
 import { Command, Option } from 'commander';
 import { once } from '../lambda/core/once.ts';
 import { addConsoleCommand } from './console/command.ts';
-import type { Context, ExitCode } from './context.ts';
 import { addDlqCommand } from './dlq/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';
 import { addEventsCommand } from './events/command.ts';
-import { guardFilterFlags } from './filter-flags.ts';
-import { addFlagAliases } from './flag-aliases.ts';
 import { addInboxCommand } from './inbox/command.ts';
 import { addInitCommand } from './init/command.ts';
 import { addOutboxCommand } from './outbox/command.ts';
@@ -18,6 +15,9 @@ import { addSendCommand } from './send/command.ts';
 import { addSequenceCommand } from './sequence/command.ts';
 import { addStartCommand } from './start/command.ts';
 import { addStatsCommand } from './stats/command.ts';
+import type { Context, ExitCode } from './toolkit/context.ts';
+import { guardFilterFlags } from './toolkit/filter-flags.ts';
+import { addFlagAliases } from './toolkit/flag-aliases.ts';
 
 /** Fixed, so that help looks the same in every terminal. */
 const HELP_WIDTH = 100;

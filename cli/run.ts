@@ -1,8 +1,8 @@
 import { type Command, CommanderError } from 'commander';
 import { oneLine } from '../lambda/core/user-error.ts';
-import { type Context, EXIT, type ExitCode } from './context.ts';
-import { isExpectedError } from './expected-error.ts';
+import { isExpectedError } from './base/expected-error.ts';
 import { createProgram } from './program.ts';
+import { type Context, EXIT, type ExitCode } from './toolkit/context.ts';
 
 /**
  * Runs one command and returns its exit code. Expected errors are printed on one line; bugs are thrown.

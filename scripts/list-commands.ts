@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import type { Context } from '../cli/context.ts';
 import { createProgram } from '../cli/program.ts';
+import type { Context } from '../cli/toolkit/context.ts';
 import { buildStartCommand } from '../packages/local/start-command.ts';
 
 export interface NamedCommand {

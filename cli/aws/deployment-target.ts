@@ -1,6 +1,6 @@
 import type { CloudFormationClientConfig } from '@aws-sdk/client-cloudformation';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { LocalState } from '../local-state.ts';
+import type { LocalState } from '../base/local-state.ts';
 
 /** The flags that say how to reach AWS. */
 export interface SessionOptions {

@@ -1,5 +1,5 @@
 import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
-import type { Alarm } from '../console/api.ts';
+import type { Alarm } from '../base/views.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { withExplainedErrors } from './explain-error.ts';
 import { createSeriesReader, type SeriesReader } from './metrics.ts';

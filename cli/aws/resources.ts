@@ -1,6 +1,6 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
-import type { LocalState } from '../local-state.ts';
+import type { LocalState } from '../base/local-state.ts';
 
 /**
  * For each resource: its stack output ID (see `lib/operator/outputs.ts`), then its path in the emulator's state file.

@@ -24,7 +24,7 @@ import {
 } from '@smithy/core/config';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
-import type { Terminal } from '../context.ts';
+import type { Terminal } from '../base/ports.ts';
 import { readJson } from '../terminal/read-json.ts';
 import { REQUEST_TIMEOUTS, type Session, type SessionOptions } from './deployment-target.ts';
 import { isSupportedProxy, ProxyAgent } from './proxy-agent.ts';

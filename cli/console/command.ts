@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { wholeNumber, withTargetOptions } from '../options.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import type { ConsoleOptions } from './server/serve.ts';
 
 export function addConsoleCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {

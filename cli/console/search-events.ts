@@ -1,16 +1,16 @@
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { EventServices } from '../events/event-services.ts';
-import { type KnownEvent, summaryOf } from '../events/event-summary.ts';
-import { findByIdPart } from '../events/find-by-id-part.ts';
-import { type EventQuery, listEvents } from '../events/list-events.ts';
-import { withConsumerStatus } from '../events/messages.ts';
-import { requireOneTag, resolveTag } from '../events/resolve-tag.ts';
-import { resolveType } from '../events/resolve-type.ts';
-import { matches } from '../events/search-history.ts';
-import { findEvent } from '../events/show-event.ts';
-import { requireSourceName } from '../known-source.ts';
-import { withoutResidue } from '../pasted-text.ts';
-import type { EventPage } from './api.ts';
+import { requireSourceName } from '../base/known-source.ts';
+import { withoutResidue } from '../base/pasted-text.ts';
+import type { EventPage } from '../base/views.ts';
+import type { EventServices } from '../records/event-services.ts';
+import { type KnownEvent, summaryOf } from '../records/event-summary.ts';
+import { findByIdPart } from '../records/find-by-id-part.ts';
+import { type EventQuery, listEvents } from '../records/list-events.ts';
+import { withConsumerStatus } from '../records/messages.ts';
+import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
+import { resolveType } from '../records/resolve-type.ts';
+import { matches } from '../records/search-history.ts';
+import { findEvent } from '../records/show-event.ts';
 
 const PAGE_SIZE = 50;
 

@@ -1,7 +1,7 @@
 import { METRICS } from '../../lambda/contract.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import type { DataPoint, SeriesReader } from '../aws/metrics.ts';
-import { PERIODS, type Period, type Traffic } from './api.ts';
+import { PERIODS, type Period, type Traffic } from '../base/views.ts';
 
 const QUERIES = [METRICS.received, METRICS.duplicates, METRICS.failed, METRICS.rejected, METRICS.wrongSignature].map(
   (name) => ({

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
-import type { Context, ExitCode } from '../context.ts';
-import { parseType } from '../filter-values.ts';
-import { wholeNumber, withTargetOptions } from '../options.ts';
+import type { Context, ExitCode } from '../toolkit/context.ts';
+import { parseType } from '../toolkit/filter-values.ts';
+import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { type DiscardOptions, discard } from './discard.ts';
 import { type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { type RedriveOptions, redrive } from './redrive-command.ts';

@@ -1,7 +1,7 @@
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
-import type { EventServices } from '../events/event-services.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../base/printable.ts';
+import type { EventServices } from '../records/event-services.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 
 /**

@@ -13,7 +13,7 @@
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { type DurationMs, hours, milliseconds, seconds } from '../../lambda/core/time.ts';
 import type { OperatorQueue } from '../aws/operator-queue.ts';
-import type { Context } from '../context.ts';
+import type { Context } from '../toolkit/context.ts';
 
 /** The visibility timeout: long enough to read thousands of messages, and short enough to wait out after a crash. */
 export const READ_VISIBILITY_TIMEOUT: DurationMs = seconds(300);

@@ -1,8 +1,8 @@
 import type { DurationMs } from '../../lambda/core/time.ts';
 import type { OperatorQueue } from '../aws/operator-queue.ts';
-import type { Context } from '../context.ts';
-import { type EventServices, openEventServices } from '../events/event-services.ts';
-import { openTarget, type TargetOptions } from '../options.ts';
+import { type EventServices, openEventServices } from '../records/event-services.ts';
+import type { Context } from '../toolkit/context.ts';
+import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
 import { withHistory } from './parked-in-history.ts';
 import type { DlqFilter } from './select-messages.ts';

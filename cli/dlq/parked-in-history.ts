@@ -11,11 +11,11 @@ import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
-import type { AuditInfo } from '../confirm.ts';
-import type { EventServices, HistoryServices } from '../events/event-services.ts';
-import { splitKey } from '../events/event-summary.ts';
-import { type HistoryPage, searchHistory, searchLegacy } from '../events/search-history.ts';
-import { updateRecord } from '../events/update-record.ts';
+import type { EventServices, HistoryServices } from '../records/event-services.ts';
+import { splitKey } from '../records/event-summary.ts';
+import { type HistoryPage, searchHistory, searchLegacy } from '../records/search-history.ts';
+import { updateRecord } from '../records/update-record.ts';
+import type { AuditInfo } from '../toolkit/confirm.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { type DeadLetter, readDeadLetter } from './read-dead-letter.ts';
 

@@ -1,9 +1,9 @@
-import { confirm } from '../confirm.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { visibleWindow } from '../doctor/checks.ts';
-import { createPace } from '../events/bulk.ts';
-import { asJsonLine } from '../events/report.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../base/printable.ts';
+import { asJsonLine } from '../records/report.ts';
+import { confirm } from '../toolkit/confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { visibleWindow } from '../toolkit/deployed-window.ts';
+import { createPace } from '../toolkit/pace.ts';
 import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';

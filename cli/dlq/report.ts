@@ -2,7 +2,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
-import { printable, shellWord } from '../printable.ts';
+import { printable, shellWord } from '../base/printable.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 

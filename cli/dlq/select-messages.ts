@@ -10,12 +10,12 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import { splitKey } from '../events/event-summary.ts';
-import { isList, listOfTypes } from '../filter-values.ts';
-import { requireSourceName } from '../known-source.ts';
-import type { TargetOptions } from '../options.ts';
-import { pastedIdAdvice, withoutResidue } from '../pasted-text.ts';
-import { printable, shellWord } from '../printable.ts';
+import { requireSourceName } from '../base/known-source.ts';
+import { pastedIdAdvice, withoutResidue } from '../base/pasted-text.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { splitKey } from '../records/event-summary.ts';
+import { isList, listOfTypes } from '../toolkit/filter-values.ts';
+import type { TargetOptions } from '../toolkit/options.ts';
 import { describeMissed, type HeldMessages } from './hold-messages.ts';
 import { type DeadLetter, type DlqName, readDeadLetter } from './read-dead-letter.ts';
 

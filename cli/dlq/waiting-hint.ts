@@ -1,12 +1,12 @@
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import type { Terminal } from '../context.ts';
-import type { EventServices } from '../events/event-services.ts';
-import { splitKey, summaryOf } from '../events/event-summary.ts';
-import { withConsumerStatus } from '../events/messages.ts';
-import { nameOf } from '../events/report.ts';
-import { isExpectedError } from '../expected-error.ts';
-import { isOwnSource } from '../inbox/find-event.ts';
-import { printable, shellWord } from '../printable.ts';
+import { isExpectedError } from '../base/expected-error.ts';
+import type { Terminal } from '../base/ports.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import type { EventServices } from '../records/event-services.ts';
+import { splitKey, summaryOf } from '../records/event-summary.ts';
+import { isOwnSource } from '../records/find-event.ts';
+import { withConsumerStatus } from '../records/messages.ts';
+import { nameOf } from '../records/report.ts';
 import { noteOtherQueues } from './parked-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
 

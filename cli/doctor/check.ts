@@ -1,5 +1,5 @@
 import { oneLine } from '../../lambda/core/user-error.ts';
-import { isExpectedError } from '../expected-error.ts';
+import { isExpectedError } from '../base/expected-error.ts';
 
 /** The result of one check. */
 export interface Finding {

@@ -1,20 +1,17 @@
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { INBOX } from '../../lambda/contract.ts';
 import { apiKeyNameOf } from '../../lambda/core/api-key-name.ts';
-import { type DedupWindow, dedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
-import { type DurationMs, days, seconds } from '../../lambda/core/time.ts';
-import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import { readKnown } from '../../lambda/environment.ts';
+import { type DurationMs, days } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
 import type { PauseNote } from '../aws/operator-worker.ts';
-import type { Terminal } from '../context.ts';
+import { plural, printable } from '../base/printable.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { isStopped } from '../pause/pause.ts';
-import { plural, printable } from '../printable.ts';
-import { describeMistake, describeProblem } from '../secret/new-secret.ts';
 import { ANY_SECRET } from '../secret/secret-format.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
+import { deployedWindow } from '../toolkit/deployed-window.ts';
+import { describeMistake, describeProblem } from '../toolkit/new-secret.ts';
 import { type Finding, fail, ok, runCheck, warn } from './check.ts';
 
 /** Each source needs a usable signing secret. Findings never include any part of one. */
@@ -162,41 +159,3 @@ export async function checkWindow(
 }
 
 const inDays = (duration: DurationMs): string => `${Number((duration / days(1)).toFixed(2))} days`;
-
-/**
- * Reads the dedup window from the worker's configuration.
- *
- * @returns `undefined` if the configuration does not have it.
- * @throws UserError if the configuration cannot be read.
- */
-export async function deployedWindow(
-  inspection: Pick<Inspection, 'workEnvironment'>,
-): Promise<DedupWindow | undefined> {
-  const variables = (await inspection.workEnvironment()) ?? {};
-  const { dedupWindowDays } = readKnown(variables);
-  if (dedupWindowDays !== undefined) return dedupWindow(dedupWindowDays);
-  // The first release stored the window in seconds.
-  const earlier = variables['ONCEHOOK_DEDUP_WINDOW_SECONDS'];
-  return earlier === undefined || earlier === 'forever' ? earlier : seconds(Number(earlier));
-}
-
-/**
- * Like {@link deployedWindow}, but prints a note with the consequence instead of failing.
- *
- * @returns `undefined` when the window is unknown.
- */
-export async function visibleWindow(
-  deployment: Pick<Deployment, 'inspection'>,
-  terminal: Pick<Terminal, 'note'>,
-  otherwise: string,
-): Promise<DedupWindow | undefined> {
-  try {
-    const window = await deployedWindow(await deployment.inspection());
-    if (window === undefined) terminal.note(`note: The dedup window is unknown, so ${otherwise}`);
-    return window;
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    terminal.note(`note: ${otherwise}: ${oneLine(error)}`);
-    return undefined;
-  }
-}

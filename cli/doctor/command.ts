@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { applicationSources, deployedSources } from '../deployed-sources.ts';
-import { knownSource } from '../known-source.ts';
-import { openAndAnnounce, resolveTarget, type TargetOptions, withTargetOptions } from '../options.ts';
-import { printable } from '../printable.ts';
+import { knownSource } from '../base/known-source.ts';
+import { printable } from '../base/printable.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { applicationSources, deployedSources } from '../toolkit/deployed-sources.ts';
+import { openAndAnnounce, resolveTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import type { Finding } from './check.ts';
 import { examine } from './doctor.ts';
 

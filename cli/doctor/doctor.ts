@@ -2,11 +2,11 @@ import { type Source, type Sources, signsUrl } from '../../lambda/authoring/defi
 import { once } from '../../lambda/core/once.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import type { Context } from '../context.ts';
-import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../deployed-sources.ts';
-import { openEventServices } from '../events/event-services.ts';
 import { visibleNote } from '../pause/pause.ts';
+import { openEventServices } from '../records/event-services.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
+import type { Context } from '../toolkit/context.ts';
+import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../toolkit/deployed-sources.ts';
 import { type Finding, runCheck, skip, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
 import { checkHistoryCleanup } from './history-cleanup-check.ts';

@@ -12,10 +12,10 @@ import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../../lambda/history/backfill-attribute.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
-import { deployedSources } from '../deployed-sources.ts';
-import type { HistoryServices } from './event-services.ts';
-import { splitKey } from './event-summary.ts';
-import { type EventFilter, searchHistory } from './search-history.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { splitKey } from '../records/event-summary.ts';
+import { type EventFilter, searchHistory } from '../records/search-history.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
 
 export type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
 

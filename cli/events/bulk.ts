@@ -1,35 +1,18 @@
-/** The preview, pacing and progress that the commands which act on many events share. */
-import type { Clock } from '../../lambda/core/ports.ts';
-import { epochMs, milliseconds } from '../../lambda/core/time.ts';
-import { confirm } from '../confirm.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import type { TargetOptions } from '../options.ts';
-import { printable } from '../printable.ts';
-import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
-import { asJsonLine, countOf, nameOf, summaryAsLine } from './report.ts';
+/** The preview and progress that the commands which act on many events share. */
+import { epochMs } from '../../lambda/core/time.ts';
+import { printable } from '../base/printable.ts';
+import { type KnownEvent, splitKey, summaryOf } from '../records/event-summary.ts';
+import { asJsonLine, countOf, nameOf, summaryAsLine } from '../records/report.ts';
+import type { EventFilter } from '../records/search-history.ts';
+import { confirm } from '../toolkit/confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import type { TargetOptions } from '../toolkit/options.ts';
 import type { ActionResult } from './resolve-parked.ts';
-import type { EventFilter } from './search-history.ts';
 
 /** How many events to preview: about one screen. */
 export const PREVIEWED = 20;
 
 const PROGRESS_EVERY = 100;
-
-/**
- * Events per second. It is half of the default `workConcurrency`, so a route that takes a second still leaves capacity
- * for new events.
- */
-export const DEFAULT_RATE = 25;
-
-/** Returns a function that waits until the next of `rate` calls a second is due. */
-export function createPace(clock: Clock, rate: number): () => Promise<void> {
-  let nextAt = 0;
-  return async () => {
-    const now = clock.now();
-    if (nextAt > now) await clock.sleep(milliseconds(Math.ceil(nextAt - now)));
-    nextAt = Math.max(nextAt, now) + 1000 / rate;
-  };
-}
 
 /** Why a command leaves out an event. */
 export interface Skip {

@@ -1,12 +1,13 @@
 import { type Command, Option } from 'commander';
-import type { Context, ExitCode } from '../context.ts';
-import { wholeNumber, withTargetOptions } from '../options.ts';
+import { eventNameOf, withEventArguments, withOptionalEventArguments } from '../records/event-arguments.ts';
+import { withAuditOptions } from '../toolkit/audit-options.ts';
+import type { Context, ExitCode } from '../toolkit/context.ts';
+import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { addCorrectionCommands } from './correction-commands.ts';
-import { eventNameOf, withEventArguments, withOptionalEventArguments } from './event-arguments.ts';
 import { statusOption, withApplicationOptions, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { addWaitingCommands } from './waiting-commands.ts';
-import { type BackfillOptions, backfill, type EraseOptions, erase, withAuditOptions } from './write-commands.ts';
+import { type BackfillOptions, backfill, type EraseOptions, erase } from './write-commands.ts';
 
 const MAX_LIMIT = 100_000_000;
 

@@ -16,11 +16,11 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { AuditInfo } from '../confirm.ts';
 import { requireControl } from '../pause/require-control.ts';
-import { createPace } from './bulk.ts';
-import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
-import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
+import { type EventServices, type HistoryServices, requireHistory } from '../records/event-services.ts';
+import { type KnownEvent, splitKey, summaryOf } from '../records/event-summary.ts';
+import type { AuditInfo } from '../toolkit/confirm.ts';
+import { createPace } from '../toolkit/pace.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import { obstacleOf } from './select-waiting.ts';
 

@@ -3,19 +3,30 @@
 import { type Command, Option } from 'commander';
 import type { Sources } from '../../lambda/authoring/source.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type AuditInfo, confirm } from '../confirm.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { deployedSources, NO_DEFINITIONS } from '../deployed-sources.ts';
+import { printable } from '../base/printable.ts';
 import { changedMeanwhile } from '../inbox/clear.ts';
-import { wholeNumber, withTargetOptions } from '../options.ts';
 import { isStopped } from '../pause/pause.ts';
-import { printable } from '../printable.ts';
-import { isOrdered } from '../sequence/is-ordered.ts';
-import { createIsSuperseded } from '../sequence/is-superseded.ts';
-import { type BulkOptions, type BulkPlan, createPace, DEFAULT_RATE, previewAndRun, selectionOf } from './bulk.ts';
-import { type EventName, eventNameOf, requireNamedEvent, withOptionalEventArguments } from './event-arguments.ts';
-import type { HistoryServices } from './event-services.ts';
-import { detailOf, type RecordedEvent, statusOf } from './event-summary.ts';
+import {
+  type EventName,
+  eventNameOf,
+  requireNamedEvent,
+  withOptionalEventArguments,
+} from '../records/event-arguments.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { detailOf, type RecordedEvent, statusOf } from '../records/event-summary.ts';
+import { listRepairs } from '../records/find-repairs.ts';
+import { isOrdered } from '../records/is-ordered.ts';
+import { createIsSuperseded } from '../records/is-superseded.ts';
+import { asJsonLine, detailAsLines, nameOf } from '../records/report.ts';
+import type { EventFilter } from '../records/search-history.ts';
+import { requireStored } from '../records/show-event.ts';
+import { type AuditOptions, auditInfoOf, withAuditOptions } from '../toolkit/audit-options.ts';
+import { type AuditInfo, confirm } from '../toolkit/confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { deployedSources, NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
+import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { createPace, DEFAULT_RATE } from '../toolkit/pace.ts';
+import { type BulkOptions, type BulkPlan, previewAndRun, selectionOf } from './bulk.ts';
 import {
   type FilterOptions,
   filterOf,
@@ -23,15 +34,11 @@ import {
   withApplicationOptions,
   withFilterOptions,
 } from './filter-options.ts';
-import { listRepairs } from './find-repairs.ts';
 import { createQueueRepair, selectRepairable } from './repair.ts';
 import { checkReplay, replayEvent, replaySelected } from './replay.ts';
-import { asJsonLine, detailAsLines, nameOf } from './report.ts';
-import type { EventFilter } from './search-history.ts';
 import { requireApplicationFilter } from './select-applied.ts';
 import { selectReplayable } from './select-replayable.ts';
-import { requireStored } from './show-event.ts';
-import { type AuditOptions, auditInfoOf, openHistory, withAuditOptions } from './write-commands.ts';
+import { openHistory } from './write-commands.ts';
 
 interface CorrectionOptions extends FilterOptions, BulkOptions {
   readonly rate: number;

@@ -1,10 +1,10 @@
 import { type HistoryRecord, newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { days, plus } from '../../lambda/core/time.ts';
-import type { AuditInfo } from '../confirm.ts';
-import type { HistoryServices } from './event-services.ts';
-import type { KnownEvent } from './event-summary.ts';
-import { searchHistory } from './search-history.ts';
-import { updateRecord } from './update-record.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import type { KnownEvent } from '../records/event-summary.ts';
+import { searchHistory } from '../records/search-history.ts';
+import { updateRecord } from '../records/update-record.ts';
+import type { AuditInfo } from '../toolkit/confirm.ts';
 
 /** Where an event's data can remain after an erasure. */
 export const unerasableLocations = (isByTag: boolean): readonly string[] => [

@@ -1,14 +1,14 @@
 import { type Command, Option } from 'commander';
 import { type DurationMs, days, plus } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { parseName, parseText, parseTime, parseType } from '../filter-values.ts';
-import { requireSourceName } from '../known-source.ts';
-import { lastOption, type TargetOptions } from '../options.ts';
-import type { HistoryServices } from './event-services.ts';
-import { EVENT_STATUSES } from './event-summary.ts';
-import { requireOneTag, resolveTag } from './resolve-tag.ts';
-import { resolveType } from './resolve-type.ts';
-import type { EventFilter } from './search-history.ts';
+import { requireSourceName } from '../base/known-source.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { EVENT_STATUSES } from '../records/event-summary.ts';
+import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
+import { resolveType } from '../records/resolve-type.ts';
+import type { EventFilter } from '../records/search-history.ts';
+import { parseName, parseText, parseTime, parseType } from '../toolkit/filter-values.ts';
+import { lastOption, type TargetOptions } from '../toolkit/options.ts';
 
 export interface FilterOptions extends EventFilter, TargetOptions {
   readonly last?: DurationMs;

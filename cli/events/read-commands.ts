@@ -3,22 +3,28 @@ import { originalSource } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { isExpectedError } from '../base/expected-error.ts';
+import { printable, shellWord } from '../base/printable.ts';
 import { listParkedMessages, noteOtherQueues } from '../dlq/parked-messages.ts';
-import { isExpectedError } from '../expected-error.ts';
-import { openTarget, type TargetOptions } from '../options.ts';
-import { printable, shellWord } from '../printable.ts';
-import { writeBody } from '../write-body.ts';
-import { effectsAsLines, readEffects } from './effects.ts';
-import { type EventName, requireNamedEvent } from './event-arguments.ts';
-import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
-import { detailOf } from './event-summary.ts';
+import { effectsAsLines, readEffects } from '../records/effects.ts';
+import { type EventName, requireNamedEvent } from '../records/event-arguments.ts';
+import { HISTORY_IS_OFF, openEventServices, requireHistory } from '../records/event-services.ts';
+import { detailOf } from '../records/event-summary.ts';
+import { type InspectedEvent, inspectEvent } from '../records/inspect-event.ts';
+import { listEvents } from '../records/list-events.ts';
+import { withParkedWebhooks } from '../records/parked-webhooks.ts';
+import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from '../records/report.ts';
+import {
+  payloadOf,
+  readResponseBodies,
+  requireEvent,
+  requireEventOfAnySource,
+  requireStored,
+} from '../records/show-event.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { openTarget, type TargetOptions } from '../toolkit/options.ts';
+import { writeBody } from '../toolkit/write-body.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
-import { type InspectedEvent, inspectEvent } from './inspect-event.ts';
-import { listEvents } from './list-events.ts';
-import { withParkedWebhooks } from './parked-webhooks.ts';
-import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from './report.ts';
-import { payloadOf, readResponseBodies, requireEvent, requireEventOfAnySource, requireStored } from './show-event.ts';
 
 export interface ListOptions extends FilterOptions {
   readonly limit: number;

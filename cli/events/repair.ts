@@ -12,14 +12,14 @@ import { newRecord } from '../../lambda/core/history/history-record.ts';
 import { once } from '../../lambda/core/once.ts';
 import { repairKey, repairSource, toRepairEnvelope } from '../../lambda/core/repair.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, statusOf } from '../records/event-summary.ts';
+import { readRepairs } from '../records/find-repairs.ts';
+import type { EventFilter } from '../records/search-history.ts';
+import { markQueued } from '../records/update-record.ts';
 import type { Candidate, Skip } from './bulk.ts';
-import type { HistoryServices } from './event-services.ts';
-import { type KnownEvent, type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
-import { readRepairs } from './find-repairs.ts';
 import type { ActionResult } from './resolve-parked.ts';
-import type { EventFilter } from './search-history.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied } from './select-applied.ts';
-import { markQueued } from './update-record.ts';
 
 /** A deployed repair. */
 export interface Repair {

@@ -10,14 +10,14 @@ import { FOR_REPLAY } from '../../lambda/core/queue/wait-state.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
-import type { AuditInfo } from '../confirm.ts';
 import { effectsOfRerun, ORDERED_REPLAY, requireClearable, tryClear } from '../inbox/clear.ts';
-import type { HistoryServices } from './event-services.ts';
-import { type KnownEvent, type RecordedEvent, statusOf } from './event-summary.ts';
-import type { RepairSummary } from './find-repairs.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type KnownEvent, type RecordedEvent, statusOf } from '../records/event-summary.ts';
+import type { RepairSummary } from '../records/find-repairs.ts';
+import { markQueued } from '../records/update-record.ts';
+import type { AuditInfo } from '../toolkit/confirm.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import { NO_PAYLOAD } from './select-applied.ts';
-import { markQueued } from './update-record.ts';
 
 const WAITING =
   'This event is waiting for a retry. To hurry waiting events, use `oncehook events retry`: a replay applies an event again if its retry has just succeeded.';

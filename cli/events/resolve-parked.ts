@@ -1,12 +1,12 @@
-import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
 import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
 import { describeMissed, type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
-import { visibleWindow } from '../doctor/checks.ts';
-import type { EventServices } from './event-services.ts';
+import type { EventServices } from '../records/event-services.ts';
+import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
+import { visibleWindow } from '../toolkit/deployed-window.ts';
 
 /** What happened to one of the requested events. */
 export interface ActionResult {

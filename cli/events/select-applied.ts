@@ -10,10 +10,10 @@ import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type RecordedEvent, splitKey, statusOf } from '../records/event-summary.ts';
+import { type EventFilter, searchHistory } from '../records/search-history.ts';
 import type { Skip } from './bulk.ts';
-import type { HistoryServices } from './event-services.ts';
-import { type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
-import { type EventFilter, searchHistory } from './search-history.ts';
 
 export const NOT_CHECKED: Skip = {
   why: 'not checked, because the inbox row that recorded the application has expired. To leave out older events, add --from',

@@ -1,12 +1,12 @@
 /** Selects the events of `events erase`. A repair has its own copy of the payload, so it is erased with its event. */
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
-import { type EventName, requireNamedEvent } from './event-arguments.ts';
-import type { HistoryServices } from './event-services.ts';
-import { type KnownEvent, summaryOf } from './event-summary.ts';
-import { findRepairs, keysOf, repairSourcesOf } from './find-repairs.ts';
-import { type EventFilter, searchHistory } from './search-history.ts';
-import { findEvent } from './show-event.ts';
+import { type EventName, requireNamedEvent } from '../records/event-arguments.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type KnownEvent, summaryOf } from '../records/event-summary.ts';
+import { findRepairs, keysOf, repairSourcesOf } from '../records/find-repairs.ts';
+import { type EventFilter, searchHistory } from '../records/search-history.ts';
+import { findEvent } from '../records/show-event.ts';
 
 /** The named event or, if it has expired, the repairs that outlived it. @throws UserError if there is neither. */
 export async function findNamed(services: HistoryServices, name: EventName): Promise<readonly KnownEvent[]> {

@@ -3,12 +3,12 @@ import type { Sources } from '../../lambda/authoring/source.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
-import { isOrdered } from '../sequence/is-ordered.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
+import { findRepairs, keysOf } from '../records/find-repairs.ts';
+import { isOrdered } from '../records/is-ordered.ts';
+import type { EventFilter } from '../records/search-history.ts';
 import type { Candidate, Skip } from './bulk.ts';
-import type { HistoryServices } from './event-services.ts';
-import { type RecordedEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
-import { findRepairs, keysOf } from './find-repairs.ts';
-import type { EventFilter } from './search-history.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied } from './select-applied.ts';
 
 export interface ReplayChecks {

@@ -1,10 +1,10 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
 import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
 import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
-import { isOwnSource } from '../inbox/find-event.ts';
-import type { HistoryServices } from './event-services.ts';
-import { type KnownEvent, splitKey, statusOf } from './event-summary.ts';
-import { type EventFilter, matches, searchHistory } from './search-history.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type KnownEvent, splitKey, statusOf } from '../records/event-summary.ts';
+import { isOwnSource } from '../records/find-event.ts';
+import { type EventFilter, matches, searchHistory } from '../records/search-history.ts';
 
 /**
  * Yields the matching waiting events a page at a time. Memory use and the requests per event do not grow with the

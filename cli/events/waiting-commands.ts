@@ -1,14 +1,20 @@
 import { type Command, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { requireAuditInfo } from '../confirm.ts';
-import type { Context, ExitCode } from '../context.ts';
-import { openTarget, wholeNumber, withTargetOptions } from '../options.ts';
 import { isStopped } from '../pause/pause.ts';
-import { type BulkOptions, type Candidate, DEFAULT_RATE, previewAndRun, type Selection, selectionOf } from './bulk.ts';
+import {
+  type EventName,
+  eventNameOf,
+  requireNamedEvent,
+  withOptionalEventArguments,
+} from '../records/event-arguments.ts';
+import { type HistoryServices, openEventServices } from '../records/event-services.ts';
+import type { KnownEvent } from '../records/event-summary.ts';
+import { requireAuditInfo } from '../toolkit/confirm.ts';
+import type { Context, ExitCode } from '../toolkit/context.ts';
+import { openTarget, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { DEFAULT_RATE } from '../toolkit/pace.ts';
+import { type BulkOptions, type Candidate, previewAndRun, type Selection, selectionOf } from './bulk.ts';
 import { createPark, createRetry, openControl } from './control-waiting.ts';
-import { type EventName, eventNameOf, requireNamedEvent, withOptionalEventArguments } from './event-arguments.ts';
-import { type HistoryServices, openEventServices } from './event-services.ts';
-import type { KnownEvent } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
 

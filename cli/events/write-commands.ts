@@ -1,29 +1,23 @@
-import type { Command } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type AuditInfo, confirm, requireAuditInfo } from '../confirm.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { deployedSources } from '../deployed-sources.ts';
-import { visibleWindow } from '../doctor/checks.ts';
-import { openTarget, type TargetOptions } from '../options.ts';
-import { isOrdered } from '../sequence/is-ordered.ts';
+import type { EventName } from '../records/event-arguments.ts';
+import { type HistoryServices, openEventServices, requireHistory } from '../records/event-services.ts';
+import { splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
+import { isOrdered } from '../records/is-ordered.ts';
+import { countOf, summaryAsLine } from '../records/report.ts';
+import { type AuditOptions, auditInfoOf } from '../toolkit/audit-options.ts';
+import { confirm } from '../toolkit/confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { visibleWindow } from '../toolkit/deployed-window.ts';
+import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
 import { PREVIEWED, runBulk } from './bulk.ts';
 import { eraseEvent, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
-import type { EventName } from './event-arguments.ts';
-import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
-import { splitKey, statusOf, summaryOf } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
-import { countOf, summaryAsLine } from './report.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
 
 export interface BackfillOptions extends FilterOptions {
   readonly limit?: number;
-  readonly yes?: true;
-}
-
-export interface AuditOptions extends TargetOptions {
-  readonly reason: string;
-  readonly by?: string;
   readonly yes?: true;
 }
 
@@ -128,15 +122,3 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
 
 export const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
   requireHistory(await openEventServices(await openTarget(options, context), context.clock));
-
-export const withAuditOptions = (command: Command): Command =>
-  command
-    .requiredOption('--reason <text>', 'reason to record with the event')
-    .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
-    .option('--yes', 'skip the confirmation');
-
-export function auditInfoOf({ by, reason }: AuditOptions, context: Context): AuditInfo {
-  const decision = { by: by ?? context.operatorName(), reason };
-  requireAuditInfo(decision);
-  return decision;
-}

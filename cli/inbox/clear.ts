@@ -19,9 +19,10 @@ import { isRepairSource } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
-import { printable } from '../printable.ts';
-import { earlierRequestNotes } from '../sequence/report.ts';
+import { printable } from '../base/printable.ts';
+import { earlierApplication } from '../records/row-report.ts';
+import { earlierRequestNotes } from '../records/sequence-report.ts';
+import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
 
 /**
  * Checks that an inbox row can be cleared.
@@ -71,14 +72,6 @@ export function effectsOfRerun(record: InboxRecord, hasOrder: boolean): readonly
       ? 'Every step runs again, with the same idempotency key.'
       : `These completed steps run again, with the same idempotency keys: ${printable(steps.join(', '))}`,
   ];
-}
-
-/** Warns that an event which is not processed now was applied before an operator cleared it. */
-export function earlierApplication({ row, history }: InboxRecord): readonly string[] {
-  const at = history.findLast(({ was }) => was === 'processed')?.processedAt;
-  return row.status === 'processed' || at === undefined
-    ? []
-    : [`It was applied before, at ${at}. A replay repeats those writes.`];
 }
 
 function effectOnRoute(row: InboxRow): string {

@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { TEMPLATES, type Template, type TemplateName } from '../base/templates.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { forwardTemplate } from './forward-template.ts';
-import { TEMPLATES, type Template, type TemplateName } from './templates.ts';
 
 export function addInitCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   program

@@ -1,6 +1,6 @@
 import { networkOfHost } from '../../lambda/authoring/public-address.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { Template } from './templates.ts';
+import type { Template } from '../base/templates.ts';
 
 /** The URLs in the template's entry module. */
 const PLACEHOLDERS = /'(http:\/\/localhost:3000|https:\/\/app\.example\.com)\/api\/stripe'/g;

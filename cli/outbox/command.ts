@@ -3,9 +3,9 @@ import type { OutboxRow, PendingState } from '../../lambda/core/outbox/outbox-ro
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
-import { printable, shellWord } from '../printable.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { type RedrivenRow, redriveAll, redriveOne } from './redrive.ts';
 
 const STATES: readonly PendingState[] = ['new', 'retry', 'stuck'];

@@ -7,7 +7,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { OutboxRow } from '../../lambda/core/outbox/outbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
-import { pastedIdAdvice } from '../pasted-text.ts';
+import { pastedIdAdvice } from '../base/pasted-text.ts';
 
 /** The outcome of redriving one stuck row. */
 export interface RedrivenRow {

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { requireAuditInfo } from '../confirm.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { asJsonLine } from '../events/report.ts';
-import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
+import { asJsonLine } from '../records/report.ts';
+import { requireAuditInfo } from '../toolkit/confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { describeUnheld, pauseWorker, resumeWorker } from './pause.ts';
 
 interface PauseOptions extends TargetOptions {

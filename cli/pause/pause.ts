@@ -11,8 +11,8 @@ import { type DurationMs, milliseconds, plus, seconds, toIso } from '../../lambd
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorWorker, PauseNote } from '../aws/operator-worker.ts';
-import type { AuditInfo } from '../confirm.ts';
-import { deployedSources } from '../deployed-sources.ts';
+import type { AuditInfo } from '../toolkit/confirm.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { requireControl } from './require-control.ts';
 
 /** Whether a mapping in this state starts no further attempts. */

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { DEFAULT_SCHEMA, schemaSql } from '../../lambda/postgres/transaction/schema.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 
 const HELP = `
 The statements are idempotent. Add them to a migration, or pipe them to psql. This command does not connect to a database.

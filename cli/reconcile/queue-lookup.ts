@@ -3,9 +3,9 @@ import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import type { Context } from '../context.ts';
 import { describeMissed, holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { listDeadLetters } from '../dlq/select-messages.ts';
+import type { Context } from '../toolkit/context.ts';
 
 /**
  * Checks the queues for events that have no inbox row. It reads the events queue's depth immediately, and reads the DLQ

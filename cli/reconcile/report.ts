@@ -2,7 +2,7 @@ import { days, hours, toIso } from '../../lambda/core/time.ts';
 import type { Period } from '../../lambda/providers/engine/provider-api.ts';
 import { RECONCILE_STATUSES } from '../../lambda/reconcile/event-status.ts';
 import type { Reconciled, Unapplied } from '../../lambda/reconcile/reconcile.ts';
-import { printable, shellWord } from '../printable.ts';
+import { printable, shellWord } from '../base/printable.ts';
 
 /** The scope of a report. */
 export interface Subject {

@@ -10,9 +10,10 @@ import type { ProviderApi } from '../../lambda/providers/engine/provider-api.ts'
 import type { ProviderClient } from '../../lambda/reconcile/provider-client.ts';
 import type { Unapplied } from '../../lambda/reconcile/reconcile.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import { confirm } from '../confirm.ts';
-import type { Context, ResendLog } from '../context.ts';
-import { plural, printable, shellWord } from '../printable.ts';
+import type { ResendLog } from '../base/ports.ts';
+import { plural, printable, shellWord } from '../base/printable.ts';
+import { confirm } from '../toolkit/confirm.ts';
+import type { Context } from '../toolkit/context.ts';
 
 export interface ResendDeps {
   readonly source: Pick<Source, 'name'>;

@@ -2,9 +2,9 @@ import { METRICS } from '../../lambda/contract.ts';
 import { type EpochMs, plus, seconds } from '../../lambda/core/time.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 import type { Metrics } from '../aws/metrics.ts';
-import { confirm } from '../confirm.ts';
-import type { Terminal } from '../context.ts';
-import { plural } from '../printable.ts';
+import type { Terminal } from '../base/ports.ts';
+import { plural } from '../base/printable.ts';
+import { confirm } from '../toolkit/confirm.ts';
 
 /** Long enough for functions to reload their secrets, which takes five minutes, and for a quiet source to send an event. */
 const RECENT_MINUTES = 15;

@@ -5,10 +5,10 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { type Account, chooseDeploymentTarget, describeRemote, describeTarget } from '../aws/deployment-target.ts';
 import type { Metrics } from '../aws/metrics.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
-import type { Context } from '../context.ts';
-import { applicationSources, findSource } from '../deployed-sources.ts';
-import { knownSource } from '../known-source.ts';
-import { openTarget, type TargetOptions } from '../options.ts';
+import { knownSource } from '../base/known-source.ts';
+import type { Context } from '../toolkit/context.ts';
+import { applicationSources, findSource } from '../toolkit/deployed-sources.ts';
+import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 
 export interface StoreOptions extends TargetOptions {
   readonly secretId?: string;

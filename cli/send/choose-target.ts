@@ -1,5 +1,5 @@
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { LocalState } from '../local-state.ts';
+import type { LocalState } from '../base/local-state.ts';
 
 /** The URL to send to, and the secret to sign with. */
 export interface Target {

@@ -13,8 +13,8 @@ import { isSamePosition, type SequenceConflict, type SequenceRow } from '../../l
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorSequences } from '../aws/operator-sequences.ts';
-import type { AuditInfo } from '../confirm.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../base/printable.ts';
+import type { AuditInfo } from '../toolkit/confirm.ts';
 
 /** A sequence to reset, and its DynamoDB row as it was read. */
 export interface PlannedReset extends SequenceConflict {

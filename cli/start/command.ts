@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 
 export function addStartCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   program

@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { requireSourceName } from '../base/known-source.ts';
 import { countParked, describeParked } from '../dlq/parked-messages.ts';
-import { openEventServices } from '../events/event-services.ts';
-import { asJsonLine } from '../events/report.ts';
-import { readBacklog } from '../events/waiting.ts';
-import { requireSourceName } from '../known-source.ts';
-import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
+import { openEventServices } from '../records/event-services.ts';
+import { asJsonLine } from '../records/report.ts';
+import { readBacklog } from '../records/waiting.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { backlogAsText, SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
 import { periodOf, readStats } from './stats.ts';
 

@@ -1,7 +1,7 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
-import type { Backlog, SourceBacklog } from '../console/api.ts';
-import { describeLatestError, describeWait } from '../events/waiting.ts';
-import { plural } from '../printable.ts';
+import { plural } from '../base/printable.ts';
+import type { Backlog, SourceBacklog } from '../base/views.ts';
+import { describeLatestError, describeWait } from '../records/waiting.ts';
 import { metricValue, type Stat, type Stats } from './stats.ts';
 
 /** The columns of the per-source summary. */

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { TEMPLATES, type Template } from '../init/templates.ts';
+import { TEMPLATES, type Template } from '../base/templates.ts';
 import type { PackageName } from './installation.ts';
 import { listFiles } from './list-files.ts';
 import { packPackages, tarballName } from './pack-packages.ts';

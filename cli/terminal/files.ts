@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { compileEntry } from '../../lib/bundling/compile-entry.ts';
-import { decodeLocalState, type LocalState } from '../local-state.ts';
+import { decodeLocalState, type LocalState } from '../base/local-state.ts';
 import { readLimited } from './read-limited.ts';
 
 /** The construct's props that affect importing the entry. */

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { hours } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import type { ResendLog } from '../context.ts';
+import type { ResendLog } from '../base/ports.ts';
 
 /** A resent event that has not arrived after this long may be requested again. */
 const RETENTION = hours(1);

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { Terminal } from '../context.ts';
+import type { Terminal } from '../base/ports.ts';
 import { readLimited } from './read-limited.ts';
 
 /** A terminal on the process's standard streams. Control characters are escaped in every line, including JSON. */

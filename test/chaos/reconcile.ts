@@ -3,7 +3,7 @@
  * reconciles again to confirm.
  */
 import { openDeployment } from '../../cli/aws/deployment.ts';
-import { decodeLocalState } from '../../cli/local-state.ts';
+import { decodeLocalState } from '../../cli/base/local-state.ts';
 import { type ReconcileContext, runReconcile } from '../../cli/reconcile/command.ts';
 import { createProcessTerminal } from '../../cli/terminal/terminal.ts';
 import { createGet, createPost } from '../../lambda/adapters/http/request.ts';

@@ -5,7 +5,7 @@
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
 import { createPark, createRetry, type WaitingAction } from '../../cli/events/control-waiting.ts';
-import type { HistoryServices } from '../../cli/events/event-services.ts';
+import type { HistoryServices } from '../../cli/records/event-services.ts';
 import { createDeadLetters } from '../../lambda/adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../../lambda/adapters/sqs/message-visibility.ts';
 import { newRecord } from '../../lambda/core/history/history-record.ts';

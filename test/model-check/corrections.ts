@@ -3,10 +3,10 @@
  * actions. Event history never decides whether an event is applied, so it is replaced by a constant.
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
-import type { HistoryServices } from '../../cli/events/event-services.ts';
 import { createQueueRepair, selectRepairable } from '../../cli/events/repair.ts';
 import { replaySelected } from '../../cli/events/replay.ts';
 import { selectReplayable } from '../../cli/events/select-replayable.ts';
+import type { HistoryServices } from '../../cli/records/event-services.ts';
 import { newRecord } from '../../lambda/core/history/history-record.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';

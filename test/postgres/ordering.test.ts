@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
 import { createOperatorSequences } from '../../cli/aws/operator-sequences.ts';
-import { supersessionsOf } from '../../cli/sequence/report.ts';
+import { supersessionsOf } from '../../cli/records/sequence-report.ts';
 import { planReset, resetSequence } from '../../cli/sequence/reset.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { defineSources, type OrderRule, standardWebhooks, stripe } from '../../lambda/oncehook.ts';

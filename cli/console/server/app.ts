@@ -5,15 +5,6 @@ import type { Clock } from '../../../lambda/core/ports.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import type { Monitoring } from '../../aws/monitoring.ts';
-import { countParked, listParkedMessages } from '../../dlq/parked-messages.ts';
-import { readEffects } from '../../events/effects.ts';
-import { openEventServices } from '../../events/event-services.ts';
-import { EVENT_STATUSES } from '../../events/event-summary.ts';
-import { inspectEvent } from '../../events/inspect-event.ts';
-import { listParked } from '../../events/list-events.ts';
-import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
-import { findEvent, readPayload, readResponseBodies } from '../../events/show-event.ts';
-import { readBacklog } from '../../events/waiting.ts';
 import {
   type ActionResult,
   BATCH_INDEX_HEADER,
@@ -26,7 +17,16 @@ import {
   type Sample,
   type SampleResult,
   type Session,
-} from '../api.ts';
+} from '../../base/views.ts';
+import { countParked, listParkedMessages } from '../../dlq/parked-messages.ts';
+import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
+import { readEffects } from '../../records/effects.ts';
+import { openEventServices } from '../../records/event-services.ts';
+import { EVENT_STATUSES } from '../../records/event-summary.ts';
+import { inspectEvent } from '../../records/inspect-event.ts';
+import { listParked } from '../../records/list-events.ts';
+import { findEvent, readPayload, readResponseBodies } from '../../records/show-event.ts';
+import { readBacklog } from '../../records/waiting.ts';
 import { isSparse, searchEvents } from '../search-events.ts';
 import { readTraffic } from '../traffic.ts';
 import { controlRoutes } from './control-routes.ts';

@@ -2,15 +2,15 @@ import { Hono } from 'hono';
 import { HTTPException } from 'hono/http-exception';
 import type { Clock } from '../../../lambda/core/ports.ts';
 import type { Deployment } from '../../aws/deployment.ts';
-import { requireAuditInfo } from '../../confirm.ts';
-import { DEFAULT_RATE } from '../../events/bulk.ts';
+import type { ActionResult, EventRow, PauseState, WaitingEvents } from '../../base/views.ts';
 import { createPark, createRetry, openControl, type WaitingAction } from '../../events/control-waiting.ts';
-import { type EventServices, openEventServices } from '../../events/event-services.ts';
-import { splitKey, summaryOf } from '../../events/event-summary.ts';
 import { obstacleOf, selectWaiting } from '../../events/select-waiting.ts';
-import { findEvent } from '../../events/show-event.ts';
 import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../pause/pause.ts';
-import type { ActionResult, EventRow, PauseState, WaitingEvents } from '../api.ts';
+import { type EventServices, openEventServices } from '../../records/event-services.ts';
+import { splitKey, summaryOf } from '../../records/event-summary.ts';
+import { findEvent } from '../../records/show-event.ts';
+import { requireAuditInfo } from '../../toolkit/confirm.ts';
+import { DEFAULT_RATE } from '../../toolkit/pace.ts';
 import { PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
 
 /** The most events that one request can select, so that retrying them takes under a minute. The CLI has no limit. */

@@ -1,9 +1,9 @@
 import { HTTPException } from 'hono/http-exception';
 import * as v from 'valibot';
 import { oneLine } from '../../../lambda/core/user-error.ts';
-import { EVENT_STATUSES } from '../../events/event-summary.ts';
-import { parseName, parseTime, parseType } from '../../filter-values.ts';
-import { MAX_SAMPLE_DELIVERIES, PERIODS, type Period } from '../api.ts';
+import { MAX_SAMPLE_DELIVERIES, PERIODS, type Period } from '../../base/views.ts';
+import { EVENT_STATUSES } from '../../records/event-summary.ts';
+import { parseName, parseTime, parseType } from '../../toolkit/filter-values.ts';
 
 /** Longer than any provider's ID, and short enough for a DynamoDB key. */
 const MAX_TEXT_BYTES = 1000;

@@ -1,6 +1,6 @@
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { valueAt } from '../../../lambda/providers/engine/read-location.ts';
-import type { LocalState } from '../../local-state.ts';
+import type { LocalState } from '../../base/local-state.ts';
 import type { Emulator } from './app.ts';
 
 /** Reaches an emulator in another process through its own console. Returns `undefined` if it runs with `--no-console`. */

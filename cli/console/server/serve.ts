@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chooseDeploymentTarget, type DeploymentTarget, describeRemote } from '../../aws/deployment-target.ts';
-import type { Context } from '../../context.ts';
-import { openAndAnnounce, resolveTarget, type TargetOptions } from '../../options.ts';
+import type { Context } from '../../toolkit/context.ts';
+import { openAndAnnounce, resolveTarget, type TargetOptions } from '../../toolkit/options.ts';
 import { createConnect } from './connect.ts';
 import { listen } from './listen.ts';
 import { remoteEmulator } from './remote-emulator.ts';

@@ -1,6 +1,6 @@
 import type { FunctionComponent, VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Session } from '../api.ts';
+import type { Session } from '../../base/views.ts';
 import { PauseBar } from './components/pause.tsx';
 import { SearchBox } from './components/search-box.tsx';
 import { Empty, Loaded } from './components/states.tsx';

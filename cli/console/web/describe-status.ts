@@ -1,6 +1,6 @@
-import { NO_STATEMENTS } from '../../events/describe-response.ts';
-import { shownStatus } from '../../events/shown-status.ts';
-import type { EventDetails } from '../api.ts';
+import type { EventDetails } from '../../base/views.ts';
+import { NO_STATEMENTS } from '../../records/describe-response.ts';
+import { shownStatus } from '../../records/shown-status.ts';
 
 const MEANINGS: Readonly<Record<string, string>> = {
   processed: 'The handler ran and its writes are committed.',

@@ -1,4 +1,4 @@
-import type { EventRow } from '../api.ts';
+import type { EventRow } from '../../base/views.ts';
 import { PARK_REASONS } from './explanations.ts';
 
 export interface ErrorGroup<Row extends EventRow = EventRow> {

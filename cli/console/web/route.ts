@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import type { EventKey, Session } from '../api.ts';
+import type { EventKey, Session } from '../../base/views.ts';
 import { type Query, withQuery } from './request.ts';
 
 export interface ViewProps {

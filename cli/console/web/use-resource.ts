@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { REFRESH_HEADER } from '../api.ts';
+import { REFRESH_HEADER } from '../../base/views.ts';
 import { messageOf, request } from './request.ts';
 
 export interface Resource<Data> {

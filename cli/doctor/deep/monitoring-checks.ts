@@ -2,7 +2,7 @@ import { METRICS } from '../../../lambda/contract.ts';
 import { type EpochMs, plus, seconds } from '../../../lambda/core/time.ts';
 import type { AlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { Deployment } from '../../aws/deployment.ts';
-import { plural } from '../../printable.ts';
+import { plural } from '../../base/printable.ts';
 import { type Finding, ok, runCheck, skip, warn } from '../check.ts';
 
 /** Checks that a failure would notify someone. Problems are only warnings, because events are processed regardless. */

@@ -1,7 +1,7 @@
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { COPIES, REQUEUES, type Scenario } from '../../../lambda/core/self-test.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
-import { plural } from '../../printable.ts';
+import { plural } from '../../base/printable.ts';
 import { type Finding, ok, runCheck, warn } from '../check.ts';
 import { buildEvent, deleteEvent, type RunDeps, resultOf, type SyntheticEvent, waitUntil } from './synthetic-run.ts';
 

@@ -4,7 +4,7 @@ import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
 import { createAlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
-import { plural } from '../../printable.ts';
+import { plural } from '../../base/printable.ts';
 import { type Finding, fail, ok, runCheck, warn } from '../check.ts';
 import { checkMappings } from '../checks.ts';
 import { checkMonitoring } from './monitoring-checks.ts';

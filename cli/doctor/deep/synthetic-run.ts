@@ -5,7 +5,7 @@ import { milliseconds, seconds } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import type { SelfTestAccess } from '../../aws/self-test-access.ts';
-import type { Context } from '../../context.ts';
+import type { Context } from '../../toolkit/context.ts';
 
 export interface RunDeps extends Pick<Context, 'clock' | 'chance' | 'post'> {
   readonly deployment: Deployment;

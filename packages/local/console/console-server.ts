@@ -1,8 +1,8 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { openDeployment } from '../../../cli/aws/deployment.ts';
+import { decodeLocalState } from '../../../cli/base/local-state.ts';
 import { createConnect } from '../../../cli/console/server/connect.ts';
 import { type ConsoleServer, listen } from '../../../cli/console/server/listen.ts';
-import { decodeLocalState } from '../../../cli/local-state.ts';
 import { operatorName } from '../../../cli/terminal/terminal.ts';
 import { systemClock } from '../../../lambda/adapters/system.ts';
 import type { LocalAws } from '../local-aws.ts';

@@ -1,4 +1,4 @@
-import type { Delivery } from '../../../cli/console/api.ts';
+import type { Delivery } from '../../../cli/base/views.ts';
 import { LOG_FIELDS, OUTCOME_MESSAGE } from '../../../lambda/contract.ts';
 import type { LogEntry, LogFeed } from '../functions/log-feed.ts';
 import { readOutcomeLine } from '../functions/outcome-line.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { Sample, SampleResult } from '../../../cli/console/api.ts';
+import type { Sample, SampleResult } from '../../../cli/base/views.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { type LocalState, writeStateFile } from '../state-file.ts';
 

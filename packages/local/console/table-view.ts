@@ -1,5 +1,5 @@
 import { type AttributeValue, type DynamoDBClient, ScanCommand } from '@aws-sdk/client-dynamodb';
-import type { TableView } from '../../../cli/console/api.ts';
+import type { TableView } from '../../../cli/base/views.ts';
 
 const ROWS_READ = 200;
 const ROWS_SHOWN = 50;

@@ -1,7 +1,7 @@
 import { on } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import type { EventQuery } from '../../../cli/events/list-events.ts';
+import type { EventQuery } from '../../../cli/records/list-events.ts';
 import { buildSave } from '../../../lambda/adapters/history/history-item.ts';
 import { newRecord } from '../../../lambda/core/history/history-record.ts';
 import { epochMs } from '../../../lambda/core/time.ts';

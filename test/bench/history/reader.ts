@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { Deployment } from '../../../cli/aws/deployment.ts';
 import { createOperatorHistory } from '../../../cli/aws/operator-history.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
-import { listEvents } from '../../../cli/events/list-events.ts';
+import { listEvents } from '../../../cli/records/list-events.ts';
 import { systemClock } from '../../../lambda/adapters/system.ts';
 import { TABLES } from '../../support/config.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';

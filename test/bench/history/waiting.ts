@@ -5,7 +5,7 @@
 import type { Deployment } from '../../../cli/aws/deployment.ts';
 import { createOperatorHistory } from '../../../cli/aws/operator-history.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
-import { describeWait, readBacklog } from '../../../cli/events/waiting.ts';
+import { describeWait, readBacklog } from '../../../cli/records/waiting.ts';
 import { attentionOf } from '../../../lambda/adapters/dynamodb/inbox-item.ts';
 import { buildSave } from '../../../lambda/adapters/history/history-item.ts';
 import { systemClock } from '../../../lambda/adapters/system.ts';

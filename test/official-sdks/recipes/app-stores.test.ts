@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { OAuth2Client } from 'google-auth-library';
 import { afterAll, describe, it } from 'vitest';
-import { requireUsable } from '../../../cli/secret/new-secret.ts';
+import { requireUsable } from '../../../cli/toolkit/new-secret.ts';
 import { type AnyPreset, defineSources, type Handler, hours } from '../../../lambda/oncehook.ts';
 import type { Delivery } from '../../support/api-event.ts';
 import { T0 } from '../../support/manual-clock.ts';

@@ -1,6 +1,7 @@
-import type { Context, Terminal } from '../../../cli/context.ts';
+import type { Terminal } from '../../../cli/base/ports.ts';
 import { run } from '../../../cli/run.ts';
 import { readBody } from '../../../cli/terminal/files.ts';
+import type { Context } from '../../../cli/toolkit/context.ts';
 import type { HttpRequest, HttpResult, Post } from '../../../lambda/core/http.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import type { Receiver } from '../../support/receiver.ts';

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { REASONS } from '../../../cli/dlq/select-messages.ts';
-import { EVENT_STATUSES } from '../../../cli/events/event-summary.ts';
+import { EVENT_STATUSES } from '../../../cli/records/event-summary.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';

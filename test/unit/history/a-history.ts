@@ -5,7 +5,7 @@ import { createOperatorHistory } from '../../../cli/aws/operator-history.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { createOperatorQueue } from '../../../cli/aws/operator-queue.ts';
 import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts';
-import { openEventServices } from '../../../cli/events/event-services.ts';
+import { openEventServices } from '../../../cli/records/event-services.ts';
 import { HISTORY } from '../../../lambda/contract.ts';
 import { days } from '../../../lambda/core/time.ts';
 import {

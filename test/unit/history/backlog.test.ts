@@ -1,10 +1,10 @@
 import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { IndexEntry, OperatorHistory } from '../../../cli/aws/operator-history.ts';
-import { REFRESH_HEADER } from '../../../cli/console/api.ts';
+import { REFRESH_HEADER } from '../../../cli/base/views.ts';
 import { listen } from '../../../cli/console/server/listen.ts';
-import { requireHistory } from '../../../cli/events/event-services.ts';
-import { listEvents, listParked } from '../../../cli/events/list-events.ts';
+import { requireHistory } from '../../../cli/records/event-services.ts';
+import { listEvents, listParked } from '../../../cli/records/list-events.ts';
 import { type HistoryRecord, newRecord } from '../../../lambda/core/history/history-record.ts';
 import { indexKeysOf, timelineOf } from '../../../lambda/core/history/timeline.ts';
 import { days } from '../../../lambda/core/time.ts';

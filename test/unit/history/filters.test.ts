@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { searchEvents } from '../../../cli/console/search-events.ts';
 import { parse, SEARCH } from '../../../cli/console/server/input.ts';
-import { requireEvent } from '../../../cli/events/show-event.ts';
+import { requireEvent } from '../../../cli/records/show-event.ts';
 import { positionAt } from '../../../lambda/core/history/timeline.ts';
 import { toIso } from '../../../lambda/core/time.ts';
 import { defineSources, Permanent, shopify } from '../../../lambda/oncehook.ts';

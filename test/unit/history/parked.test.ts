@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { listParked } from '../../../cli/events/list-events.ts';
 import { discardEvents, redriveEvents } from '../../../cli/events/resolve-parked.ts';
+import { listParked } from '../../../cli/records/list-events.ts';
 import { DEAD_LETTERS } from '../../support/receiver.ts';
 import { aHistory, HISTORY_QUEUE, noise } from './a-history.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { listRepairs } from '../../../cli/events/find-repairs.ts';
-import { requireEvent } from '../../../cli/events/show-event.ts';
+import { listRepairs } from '../../../cli/records/find-repairs.ts';
+import { requireEvent } from '../../../cli/records/show-event.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
 import { type Handler, hmac, Permanent } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../receive/a-receiver.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listEvents, listParked } from '../../../cli/events/list-events.ts';
+import { listEvents, listParked } from '../../../cli/records/list-events.ts';
 import { readFixture } from '../../../lambda/history/fixture.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { aHistory, isHistoryCall } from './a-history.ts';

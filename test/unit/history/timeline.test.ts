@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TimelineEntry } from '../../../cli/console/api.ts';
+import type { TimelineEntry } from '../../../cli/base/views.ts';
 import { describeStatus } from '../../../cli/console/web/describe-status.ts';
 import { groupByError } from '../../../cli/console/web/group-by-error.ts';
 import { adviceFor } from '../../../lambda/core/event-warning.ts';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { ActionResult, EventRow, MessageQueue, Session } from '../../api.ts';
+import type { ActionResult, EventRow, MessageQueue, Session } from '../../../base/views.ts';
 import { NOUNS } from '../explanations.ts';
 import { plural, visible } from '../format.ts';
 import { messageOf, post } from '../request.ts';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import type { SourceTraffic } from '../../api.ts';
+import type { SourceTraffic } from '../../../base/views.ts';
 import { formatNumber } from '../format.ts';
 import { Time } from './values.tsx';
 

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
-import { describeOmitted, explainMissing, SQL_WRITES } from '../../../events/describe-effects.ts';
-import type { EventDetails, RecordedEffects, Session } from '../../api.ts';
+import type { EventDetails, RecordedEffects, Session } from '../../../base/views.ts';
+import { describeOmitted, explainMissing, SQL_WRITES } from '../../../records/describe-effects.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';

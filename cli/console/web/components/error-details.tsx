@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
-import { isWaiting } from '../../../events/shown-status.ts';
-import type { Failure } from '../../api.ts';
+import type { Failure } from '../../../base/views.ts';
+import { isWaiting } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 
 /** An error with its source line, causes and stack, or the reason for a wait. */

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
-import { shownStatus } from '../../../events/shown-status.ts';
-import type { EventMessage, EventRow } from '../../api.ts';
+import type { EventMessage, EventRow } from '../../../base/views.ts';
+import { shownStatus } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
 import { Table } from './layout.tsx';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
-import { withParkedWebhooks } from '../../../events/parked-webhooks.ts';
-import { shownStatus } from '../../../events/shown-status.ts';
-import type { EventDetails, EventMessage, ParkedMessages, RecordedEffects, Session } from '../../api.ts';
+import type { EventDetails, EventMessage, ParkedMessages, RecordedEffects, Session } from '../../../base/views.ts';
+import { withParkedWebhooks } from '../../../records/parked-webhooks.ts';
+import { shownStatus } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 import { useResource } from '../use-resource.ts';
 import type { Action } from './actions.tsx';

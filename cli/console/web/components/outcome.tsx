@@ -1,7 +1,7 @@
 /** The cards that open an event's page: why it is not applied, and how it was corrected. */
 import type { VNode } from 'preact';
-import { shownStatus } from '../../../events/shown-status.ts';
-import type { EventDetails } from '../../api.ts';
+import type { EventDetails } from '../../../base/views.ts';
+import { shownStatus } from '../../../records/shown-status.ts';
 import { PARK_REASONS } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { EventRow } from '../../api.ts';
+import type { EventRow } from '../../../base/views.ts';
 import { plural, visible } from '../format.ts';
 import type { ErrorGroup } from '../group-by-error.ts';
 

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { MessageQueue, ParkedMessage, ParkedMessages, Session } from '../../api.ts';
+import type { MessageQueue, ParkedMessage, ParkedMessages, Session } from '../../../base/views.ts';
 import { NOUNS } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { groupByError } from '../group-by-error.ts';

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { PauseState, Session } from '../../api.ts';
+import type { PauseState, Session } from '../../../base/views.ts';
 import { visible } from '../format.ts';
 import { messageOf, post } from '../request.ts';
 import { useResource } from '../use-resource.ts';

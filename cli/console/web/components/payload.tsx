@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { BATCH_INDEX_HEADER, type EventKey } from '../../api.ts';
+import { BATCH_INDEX_HEADER, type EventKey } from '../../../base/views.ts';
 import { formatBytes } from '../format.ts';
 import { decodeText } from '../payload-text.ts';
 import { withQuery } from '../request.ts';

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { describeResponse } from '../../../events/describe-response.ts';
-import { isWaiting, shownStatus } from '../../../events/shown-status.ts';
-import type { EventDetails, TimelineEntry } from '../../api.ts';
+import type { EventDetails, TimelineEntry } from '../../../base/views.ts';
+import { describeResponse } from '../../../records/describe-response.ts';
+import { isWaiting, shownStatus } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';

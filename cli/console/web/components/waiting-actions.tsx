@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { EventRow, Session, WaitingEvents } from '../../api.ts';
+import type { EventRow, Session, WaitingEvents } from '../../../base/views.ts';
 import { messageOf, type Query, request, withQuery } from '../request.ts';
 import { type Action, ActionDialog } from './actions.tsx';
 

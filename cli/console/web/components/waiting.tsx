@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
-import { describeAge } from '../../../describe-age.ts';
-import { isWaiting } from '../../../events/shown-status.ts';
-import type { Backlog, SourceBacklog } from '../../api.ts';
+import { describeAge } from '../../../base/describe-age.ts';
+import type { Backlog, SourceBacklog } from '../../../base/views.ts';
+import { isWaiting } from '../../../records/shown-status.ts';
 import { formatNumber, plural, visible } from '../format.ts';
 import { eventHref, href } from '../route.ts';
 import { useResource } from '../use-resource.ts';

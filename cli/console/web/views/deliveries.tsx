@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { EmulatorState } from '../../api.ts';
+import type { EmulatorState } from '../../../base/views.ts';
 import { Card, PageHeading, Table } from '../components/layout.tsx';
 import { Empty, Loaded } from '../components/states.tsx';
 import { Figure, Status, Time } from '../components/values.tsx';

@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { shownStatus } from '../../../events/shown-status.ts';
-import type { EventDetails } from '../../api.ts';
+import type { EventDetails } from '../../../base/views.ts';
+import { shownStatus } from '../../../records/shown-status.ts';
 import { type Action, ActionButtons, ActionDialog, ReadOnlyNotice } from '../components/actions.tsx';
 import { Code } from '../components/code.tsx';
 import { Effects } from '../components/effects.tsx';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { EventPage } from '../../api.ts';
+import type { EventPage } from '../../../base/views.ts';
 import { EventTable } from '../components/event-table.tsx';
 import { Filters } from '../components/filters.tsx';
 import { PageHeading } from '../components/layout.tsx';

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { type Alarm, PERIODS, type QueueDepths, type SourceTraffic, type Traffic } from '../../api.ts';
+import { type Alarm, PERIODS, type QueueDepths, type SourceTraffic, type Traffic } from '../../../base/views.ts';
 import { Chart, sum } from '../components/chart.tsx';
 import { Card, PageHeading } from '../components/layout.tsx';
 import { Loaded } from '../components/states.tsx';

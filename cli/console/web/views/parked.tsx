@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ParkedEvents, QueueDepths } from '../../api.ts';
+import type { ParkedEvents, QueueDepths } from '../../../base/views.ts';
 import { type Action, ActionButtons, ActionDialog, ReadOnlyNotice } from '../components/actions.tsx';
 import { EventTable } from '../components/event-table.tsx';
 import { PageHeading } from '../components/layout.tsx';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { type EmulatorState, MAX_SAMPLE_DELIVERIES, type SampleResult } from '../../api.ts';
+import { type EmulatorState, MAX_SAMPLE_DELIVERIES, type SampleResult } from '../../../base/views.ts';
 import { Card, PageHeading, Table } from '../components/layout.tsx';
 import { Empty, Loaded } from '../components/states.tsx';
 import { Status } from '../components/values.tsx';

@@ -6,7 +6,7 @@ import { createCloudWatchMetrics } from '../../../../cli/aws/metrics.ts';
 import { PARTS, resourcesOfLocal, resourcesOfStack } from '../../../../cli/aws/resources.ts';
 import { describeScan } from '../../../../cli/aws/scan-cost.ts';
 import { createStoredBodies } from '../../../../cli/aws/stored-bodies.ts';
-import { decodeLocalState } from '../../../../cli/local-state.ts';
+import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import { METRICS } from '../../../../lambda/contract.ts';
 import { epochMs } from '../../../../lambda/core/time.ts';
 import { sdkError } from '../../../support/protocol.ts';

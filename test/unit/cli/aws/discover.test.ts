@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { openDeployment } from '../../../../cli/aws/deployment.ts';
 import { PARTS } from '../../../../cli/aws/resources.ts';
-import { deployedSources } from '../../../../cli/deployed-sources.ts';
+import { deployedSources } from '../../../../cli/toolkit/deployed-sources.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../../../packages/local/http/loopback-server.ts';
 
 const CREATED = '2026-03-01T08:00:00Z';

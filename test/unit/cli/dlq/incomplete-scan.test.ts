@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { READ_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/hold-messages.ts';
-import { openEventServices } from '../../../../cli/events/event-services.ts';
 import { redriveEvents } from '../../../../cli/events/resolve-parked.ts';
+import { openEventServices } from '../../../../cli/records/event-services.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { dlqOf, parked } from './a-dlq.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Deployment } from '../../../../cli/aws/deployment.ts';
-import { decodeLocalState } from '../../../../cli/local-state.ts';
+import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import { MAX_VALUE_BYTES } from '../../../../cli/secret/secret-lists.ts';
 import { defineSources, forward, stripe } from '../../../../lambda/oncehook.ts';
 import { aSecretStore } from '../a-secret-store.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decodeLocalState } from '../../../../cli/local-state.ts';
+import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import { epochMs } from '../../../../lambda/core/time.ts';
 import { defineSources, github, hmac } from '../../../../lambda/oncehook.ts';
 import { verifySignature } from '../../../../lambda/providers/engine/signature.ts';

@@ -1,4 +1,4 @@
-import { decodeLocalState } from '../../../../cli/local-state.ts';
+import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import type { HttpResult } from '../../../../lambda/core/http.ts';
 import { anOperator, createFakePost } from '../an-operator.ts';
 import { createStateFile } from '../state-file.ts';

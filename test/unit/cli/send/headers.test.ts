@@ -1,6 +1,6 @@
 import { Webhook } from 'standardwebhooks';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { decodeLocalState } from '../../../../cli/local-state.ts';
+import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import {
   type AnyPreset,
   defineSources,

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { TEMPLATES } from '../../../../cli/init/templates.ts';
+import { TEMPLATES } from '../../../../cli/base/templates.ts';
 import { createProject } from '../../../../cli/terminal/create-project.ts';
 
 const repository = resolve(import.meta.dirname, '../../../..');

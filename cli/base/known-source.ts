@@ -1,0 +1,34 @@
+import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+
+/** Returns a source by name. @throws UserError that lists the known sources. */
+export function knownSource(sources: Sources, name: string): Source {
+  const source = sources.get(name);
+  if (source === undefined) throw unknownSource([...sources.keys()]);
+  return source;
+}
+
+/**
+ * Validates a `--source` filter without loading the application. It may name a repair's pseudo-source.
+ *
+ * @throws UserError that lists the deployed sources.
+ */
+export function requireSourceName(
+  deployment: { readonly sourceNames: readonly string[] },
+  name: string | undefined,
+): void {
+  if (name !== undefined) requireWebhookSource(deployment, originalSource(name));
+}
+
+/** Like {@link requireSourceName}, for a command that needs a source with a webhook URL. */
+export function requireWebhookSource(deployment: { readonly sourceNames: readonly string[] }, name: string): void {
+  if (!deployment.sourceNames.includes(name)) throw unknownSource(deployment.sourceNames);
+}
+
+/**
+ * The error for an unknown source. It omits the name that the user typed, which may be a secret pasted in the wrong
+ * place.
+ */
+const unknownSource = (names: readonly string[]): UserError =>
+  new UserError(`Unknown source. Available sources: ${names.join(', ')}.`);

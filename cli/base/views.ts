@@ -1,0 +1,306 @@
+/**
+ * The results that commands print, and the JSON that the console's server and browser app exchange. Times are ISO 8601
+ * unless a name has a unit.
+ */
+
+export interface Session {
+  /** The stack or emulator, for display. */
+  readonly name: string;
+  readonly isLocal: boolean;
+  /** Whether `state.json` and `api/send` are available. */
+  readonly hasEmulator: boolean;
+  readonly hasHistory: boolean;
+  /** Whether messages become outbound webhooks. */
+  readonly hasDeliveries: boolean;
+  readonly canWrite: boolean;
+  readonly operator: string;
+  readonly refreshMs: number;
+  readonly sources: readonly { readonly name: string; readonly url: string }[];
+  readonly statuses: readonly string[];
+}
+
+/** Chart periods. Each step is a resolution that CloudWatch still has at that age. */
+export const PERIODS = {
+  '15m': { seconds: 900, stepSeconds: 60 },
+  '1h': { seconds: 3600, stepSeconds: 60 },
+  '24h': { seconds: 86_400, stepSeconds: 900 },
+  '7d': { seconds: 604_800, stepSeconds: 7200 },
+  '30d': { seconds: 2_592_000, stepSeconds: 21_600 },
+} as const;
+
+export type Period = keyof typeof PERIODS;
+
+/** One value per entry of `Traffic.timesMs`. */
+export interface SourceTraffic {
+  readonly source: string;
+  readonly received: number[];
+  readonly duplicates: number[];
+  readonly failed: number[];
+  readonly rejected: number[];
+  /** The part of `rejected` that had a wrong signature, as a mismatched secret would cause. */
+  readonly wrongSignature: number[];
+}
+
+export interface Traffic {
+  readonly timesMs: number[];
+  readonly sources: readonly SourceTraffic[];
+}
+
+export interface Alarm {
+  readonly name: string;
+  readonly severity: string;
+  readonly description: string;
+  readonly since: string | undefined;
+}
+
+/** The approximate size of each dead-letter queue. */
+export interface QueueDepths {
+  /** Parked events. */
+  readonly deadLetters: number;
+  /** Parked outbox messages. */
+  readonly outbox: number;
+  /** Parked outbound webhooks. */
+  readonly deliveries: number;
+}
+
+/** The queues that carry what handlers emit. */
+export type MessageQueue = 'outbox' | 'deliveries';
+
+/** The waiting events of one source. */
+export interface SourceBacklog {
+  readonly source: string;
+  readonly count: number;
+  /** Whether the count stopped at its limit, so that more events may be waiting. */
+  readonly isCapped: boolean;
+  /** Whether only some of the events were read, so that an older event or a later error may exist. */
+  readonly isSampled: boolean;
+  /** When the oldest event was received, or requeued by an operator. `null` if no sampled event was still waiting. */
+  readonly oldestAt: string | null;
+  readonly latestError: (Failure & { readonly at: string; readonly eventId: string }) | null;
+}
+
+/** The events that are currently waiting, by source. Sources without any are omitted. */
+export interface Backlog {
+  readonly sources: readonly SourceBacklog[];
+  /** Whether an index had more entries than were read. They can belong to any source. */
+  readonly isCapped: boolean;
+  /**
+   * When history is off, the number of messages in the events queue, which is the only way to detect events that have
+   * had no attempt yet. `null` when history is on.
+   */
+  readonly queuedMessages: number | null;
+  /** The outbox messages that wait for the consumer's next attempt, if there are any. `eventId` is a message's ID. */
+  readonly messages?: SourceBacklog | undefined;
+  /** The events that wait for a slot of a rate limit, by source, if there are any. The counts are estimates. */
+  readonly slots?:
+    | readonly { readonly source: string; readonly count: number; readonly lastSlotAt: string }[]
+    | undefined;
+}
+
+export interface EventKey {
+  readonly source: string;
+  readonly eventId: string;
+}
+
+export interface Failure {
+  readonly name: string;
+  readonly message: string;
+  /** `file:line:column` in the user's code. */
+  readonly location?: string;
+  readonly stack?: readonly string[];
+  readonly causes?: readonly Failure[];
+}
+
+/** A message that an event emitted. */
+export interface EventMessage {
+  readonly id: string;
+  readonly topic: string;
+  /**
+   * `consumed`, or another status of the consumer's inbox row. Without such a row it is `pending` or `stuck` in the
+   * outbox table, and then `dispatched`. Lists do not read that table, and show all three as `emitted`.
+   */
+  readonly status: string;
+  /** When the consumer finished it, or last failed. */
+  readonly at?: string | undefined;
+  readonly lastError?: Failure | undefined;
+  /** Explains a status that is not the consumer's. */
+  readonly note?: string | undefined;
+}
+
+export interface EventRow extends EventKey {
+  readonly key: string;
+  readonly type: string;
+  readonly status: string;
+  readonly receivedAt: string;
+  readonly attempts: number;
+  readonly tags: readonly string[];
+  readonly lastError: Failure | null;
+  readonly parkReason: string | null;
+  readonly payload: 'stored' | 'erased' | 'none';
+  readonly release?: string | undefined;
+  readonly messages?: readonly EventMessage[] | undefined;
+  /** Set for a repair: its name, and the source of the event that it corrects. */
+  readonly repair?: { readonly name: string; readonly source: string } | undefined;
+}
+
+export interface EventPage {
+  readonly events: readonly EventRow[];
+  readonly cursor: string | undefined;
+}
+
+/** The result of one request to a route, without its body. */
+export interface ResponseFacts {
+  /** The response's time, which is also the key of its body in `api/responses`. */
+  readonly at: string;
+  /** `null` if no response arrived. */
+  readonly status: number | null;
+  readonly durationMs: number;
+  readonly contentType: string | null;
+  readonly requestId: string | null;
+  readonly hasBody: boolean;
+}
+
+/** Something that happened to an event. */
+export interface TimelineEntry {
+  readonly at: string;
+  /** `received`, `duplicate`, `failed`, `processed`, `superseded`, an operator's action, or `responded` if only the response is known. */
+  readonly kind: string;
+  readonly attempt?: number;
+  readonly error?: Failure;
+  readonly response?: ResponseFacts;
+  /** Who took an action, and why. */
+  readonly by?: string;
+  readonly reason?: string;
+  /** The event's status before an operator cleared its inbox row. */
+  readonly was?: string;
+}
+
+export interface EventDetails extends EventRow {
+  readonly nextAttemptAt?: string | undefined;
+  readonly retryUntil?: string | undefined;
+  readonly processedAt: string | null;
+  readonly supersededBy: readonly Readonly<Record<'key' | 'sequence' | 'lastSequence' | 'holder', string>>[];
+  readonly appliedAs: string | null;
+  readonly expiresAt: string | null;
+  /** JSON text, because the browser would round large integers when parsing it. */
+  readonly result: string | null;
+  /** Oldest first. */
+  readonly timeline: readonly TimelineEntry[];
+  readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  readonly hasNoStatements?: boolean | undefined;
+  readonly isForwarded: boolean;
+  /** When a SQL handler's transaction committed, unless that is `processedAt`. */
+  readonly appliedAt?: string | undefined;
+  /** Each repair has a page of its own, under its `source` and `eventId`. */
+  readonly repairs?: readonly (EventRow & { readonly name: string; readonly processedAt: string | null })[] | undefined;
+}
+
+/** What one application of an event committed. A text that was shortened ends with `…`. */
+export interface RecordedEffects {
+  /** Whether the inbox row shows that this is the event's latest application. */
+  readonly isCurrent: boolean;
+  readonly appliedAt: string;
+  readonly release: string | null;
+  /** `null` for a SQL handler, whose writes are not recorded. */
+  readonly writes: readonly Readonly<Record<'operation' | 'table' | 'key' | 'change', string>>[] | null;
+  readonly steps: readonly Readonly<Record<'name' | 'result', string>>[];
+  readonly messages: readonly Readonly<Record<'id' | 'topic' | 'payload', string>>[];
+  /** How many writes, steps and messages did not fit. */
+  readonly omitted: number;
+}
+
+/** Response header of `api/payload`: the event's zero-based position in its batch. */
+export const BATCH_INDEX_HEADER = 'x-batch-index';
+
+/** Response header of an expensive read: the milliseconds to wait before refreshing it. */
+export const REFRESH_HEADER = 'x-refresh-ms';
+
+export interface ParkedEvents {
+  readonly events: readonly EventRow[];
+  readonly isTruncated: boolean;
+}
+
+/** A parked outbox message or outbound webhook, with the source and ID of its event. `type` is its topic. */
+export interface ParkedMessage extends EventRow {
+  readonly messageId: string;
+  /** The target of an outbound webhook. */
+  readonly target: string | null;
+}
+
+export interface ParkedMessages {
+  readonly messages: readonly ParkedMessage[];
+  /** Whether the dead-letter queue holds others, which were hidden, unreadable or beyond the limit. */
+  readonly isTruncated: boolean;
+}
+
+export interface ActionResult {
+  readonly key: string;
+  readonly ok: boolean;
+  readonly message: string;
+  readonly warning?: string | undefined;
+}
+
+/** The oldest waiting events that match a search. */
+export interface WaitingEvents {
+  readonly events: readonly EventRow[];
+  readonly isTruncated: boolean;
+}
+
+export interface PauseState {
+  readonly isPaused: boolean;
+  /** The note of the last pause, unless an operator has resumed the worker since. */
+  readonly note: { readonly by: string; readonly reason: string; readonly at: string } | undefined;
+  /** A warning that lists the inline sources, whose deliveries are still processed during a pause. */
+  readonly unheld: string | undefined;
+}
+
+export interface Delivery extends EventKey {
+  /** Counts from 1 since the emulator started. */
+  readonly number: number;
+  readonly at: string;
+  readonly outcome: string;
+  readonly type: string;
+  readonly reason: string;
+  readonly durationMs: number | undefined;
+  /** False for rejected requests and outbox messages, which have no event page. */
+  readonly isEvent: boolean;
+}
+
+export interface TableView {
+  readonly key: string;
+  readonly name: string;
+  readonly columns: readonly string[];
+  /** One string per column, empty where the item lacks the attribute. */
+  readonly rows: readonly (readonly string[])[];
+  /** Whether the table has more items. */
+  readonly more: boolean;
+}
+
+export interface EmulatorState {
+  readonly sources: readonly { readonly name: string; readonly url: string; readonly types: readonly string[] }[];
+  readonly counts: Readonly<Record<string, number>>;
+  readonly deliveries: readonly Delivery[];
+  readonly tables: readonly TableView[];
+}
+
+/** Enough deliveries to demonstrate deduplication. `oncehook send` allows more. */
+export const MAX_SAMPLE_DELIVERIES = 20;
+
+/** An empty `eventId` or `body` is generated. */
+export interface Sample extends EventKey {
+  readonly type: string;
+  readonly body: string;
+  readonly times: number;
+}
+
+export interface SampleResult {
+  readonly source: string;
+  readonly notes: readonly string[];
+  readonly responses: readonly {
+    readonly n: number;
+    readonly status: number;
+    readonly outcome: string | null;
+    readonly eventIds: readonly string[];
+    readonly durationMs: number;
+  }[];
+}

@@ -1,0 +1,18 @@
+/** The sentences about effects that the CLI and the console's browser app share. */
+import type { EventDetails, RecordedEffects } from '../base/views.ts';
+
+export const SQL_WRITES = "A SQL handler's writes are not recorded.";
+
+export const describeOmitted = (count: number): string =>
+  `${count} more ${count === 1 ? 'effect was' : 'effects were'} not recorded, because of the size limit.`;
+
+/** Why the application that stands has no effects to show, or `undefined` if it has them or there is none. */
+export function explainMissing(
+  { status, payload, isForwarded }: Pick<EventDetails, 'status' | 'payload' | 'isForwarded'>,
+  recorded: readonly RecordedEffects[],
+): string | undefined {
+  if (status !== 'processed' || recorded.some(({ isCurrent }) => isCurrent)) return undefined;
+  if (payload === 'erased') return 'Erased by an operator.';
+  if (isForwarded) return 'Not recorded, because the event was forwarded to your application.';
+  return 'Not recorded. This needs history: { effects: true }, and a function that keeps running after the commit.';
+}

@@ -1,0 +1,210 @@
+import { adviceFor } from '../../lambda/core/event-warning.ts';
+import type { HistoryRecord, OperatorNote } from '../../lambda/core/history/history-record.ts';
+import { outboxId } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
+import type { FailureSummary } from '../../lambda/core/outcome.ts';
+import { originalSource, repairNameOf } from '../../lambda/core/repair.ts';
+import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
+import type { EventMessage, TimelineEntry } from '../base/views.ts';
+import { type Supersession, supersessionsOf } from './sequence-report.ts';
+import { type OperatorAction, timelineOf } from './timeline.ts';
+
+/** The inbox statuses, plus those that exist only in history. An `archived` event no longer has an inbox row. */
+export const EVENT_STATUSES = [...INBOX_STATUSES, 'queued', 'ignored', 'expired', 'discarded', 'archived'] as const;
+export type EventStatus = (typeof EVENT_STATUSES)[number];
+
+/** An event in history, with its inbox row if it has one. */
+export interface RecordedEvent {
+  readonly record: HistoryRecord;
+  readonly inbox: InboxRecord | undefined;
+}
+
+/** An event in history, in the inbox or in both. */
+export type KnownEvent = RecordedEvent | { readonly record: undefined; readonly inbox: InboxRecord };
+
+/** One entry of an event list. Times are ISO 8601 in UTC. */
+export interface EventSummary {
+  /** `<source>#<event ID>`. */
+  readonly key: string;
+  readonly source: string;
+  readonly eventId: string;
+  readonly type: string;
+  readonly status: EventStatus;
+  readonly receivedAt: string;
+  readonly attempts: number;
+  readonly tags: readonly string[];
+  readonly lastError: FailureSummary | null;
+  readonly parkReason: string | null;
+  readonly payload: 'stored' | 'erased' | 'none';
+  /** The release that applied the event. Absent unless it is processed and the release was recorded. */
+  readonly release?: string | undefined;
+  /** Absent if it emitted none. Each is `emitted` until `messages.ts` looks up its status. */
+  readonly messages?: readonly EventMessage[] | undefined;
+  /** Set for a repair: its name, and the source of the event that it corrects. */
+  readonly repair?: { readonly name: string; readonly source: string } | undefined;
+}
+
+export interface EventDetail extends EventSummary {
+  readonly processedAt: string | null;
+  /** When a SQL handler's transaction committed. Absent if that is `processedAt`. */
+  readonly appliedAt?: string | undefined;
+  /** When automatic retries end. Present only while a time limit applies. */
+  readonly retryUntil?: string | undefined;
+  /** When the scheduled retry is due. Present only while the event waits for one. */
+  readonly nextAttemptAt?: string | undefined;
+  /** The sequences that superseded the event. */
+  readonly supersededBy: readonly Supersession[];
+  /** The inbox key of the twin (another event that reports the same change) that was applied instead of this event. */
+  readonly appliedAs: string | null;
+  /** The handler's return value. It can contain a `bigint`. */
+  readonly result: unknown;
+  /** Oldest first. Without history, only the last one. */
+  readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: FailureSummary }[];
+  /** Oldest first. */
+  readonly actions: readonly OperatorAction[];
+  /** The event's deliveries, attempts, completions and operator actions, oldest first. */
+  readonly timeline: readonly TimelineEntry[];
+  /** The warnings of the attempt that processed the event. */
+  readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  /** Present if the event's route sent no statement in the transaction that applied it. */
+  readonly hasNoStatements?: boolean | undefined;
+  /** Whether the event was sent to a route instead of a handler. */
+  readonly isForwarded: boolean;
+  /** The facts that only the inbox row has. `null` without a row. */
+  readonly inbox: {
+    readonly status: InboxStatus;
+    readonly failedAttempts: number;
+    readonly leaseUntil: string | null;
+    readonly steps: readonly { readonly name: string; readonly finishedAt: string }[];
+    readonly bodyHash: string;
+    /** The end of the dedup window. */
+    readonly expiresAt: string | null;
+  } | null;
+  /** When the history record expires or, if the event has no record, when its inbox row expires. */
+  readonly expiresAt: string | null;
+}
+
+/** Splits an inbox key. A source name has no `#`. */
+export function splitKey(key: string): Pick<EventSummary, 'source' | 'eventId'> {
+  const at = key.indexOf('#');
+  return { source: key.slice(0, at), eventId: key.slice(at + 1) };
+}
+
+/**
+ * Combines both sources of status: the inbox decides whether an event is finished, and history says where an unfinished
+ * one is waiting.
+ */
+export function statusOf({ record, inbox }: KnownEvent): EventStatus {
+  if (record === undefined) return inbox.row.status;
+  const { state } = record;
+  const status = inbox?.row.status;
+  if (status === undefined) return state === 'accepted' || state === 'finished' ? 'archived' : state;
+  if (status === 'processed' || status === 'superseded') return status;
+  if (state === 'discarded' || state === 'parked') return state;
+  return state === 'queued' && (status === 'cleared' || isRedriven(record, inbox)) ? 'queued' : status;
+}
+
+const isRedriven = ({ redrivenAt = epochMs(0) }: HistoryRecord, inbox: InboxRecord | undefined): boolean =>
+  inbox?.row.status === 'parked' && redrivenAt >= (inbox.row.failedAt ?? 0);
+
+export function summaryOf(event: KnownEvent): EventSummary {
+  const { record, inbox } = event;
+  const { key, receivedAt } = record === undefined ? inbox.row : record;
+  const status = statusOf(event);
+  const isErased = record?.erased !== undefined;
+  const stored = record?.bodyHash === undefined ? 'none' : 'stored';
+  const { source, eventId } = splitKey(key);
+  const name = repairNameOf(source);
+  return {
+    key,
+    source,
+    eventId,
+    type: record === undefined ? inbox.row.type : record.types[0],
+    status,
+    receivedAt: toIso(receivedAt),
+    attempts: inbox?.row.attempts ?? 0,
+    tags: record?.tags ?? [],
+    lastError: isErased ? null : (lastFailureOf(inbox)[0]?.error ?? null),
+    parkReason: status === 'parked' ? (record?.parkReason ?? null) : null,
+    payload: isErased ? 'erased' : stored,
+    repair: name === undefined ? undefined : { name, source: originalSource(source) },
+    release: status === 'processed' ? inbox?.row.application?.release : undefined,
+    messages: inbox?.row.topics?.map((topic, n) => ({ id: outboxId(inbox.row.key, n + 1), topic, status: 'emitted' })),
+  };
+}
+
+export function detailOf(event: KnownEvent): EventDetail {
+  const { record, inbox } = event;
+  const { expiresAt } = record === undefined ? inbox.row : record;
+  const summary = summaryOf(event);
+  const failures = failuresOf(event);
+  const actions: readonly OperatorAction[] = [
+    ...(inbox?.history ?? []).map(({ at, by, reason, was }) => ({ action: 'cleared' as const, at, by, reason, was })),
+    ...actionOf('parked', inbox?.row.operatorPark),
+    ...actionOf('discarded', record?.discarded),
+    ...actionOf('erased', record?.erased),
+  ];
+  return {
+    ...summary,
+    processedAt: inbox?.processedAt ?? null,
+    appliedAt: appliedAtOf(inbox),
+    retryUntil: retryUntilOf(statusOf(event), inbox?.row),
+    nextAttemptAt: nextAttemptOf(summary.status, inbox?.row),
+    supersededBy: supersessionsOf(inbox),
+    appliedAs: inbox?.row.appliedAs ?? null,
+    result: inbox?.result ?? null,
+    failures,
+    actions: actions.toSorted((a, b) => a.at.localeCompare(b.at)),
+    timeline: timelineOf(event, { ...summary, failures, actions }),
+    warnings: (inbox?.warnings ?? []).map((warning) => ({ warning, advice: adviceFor(warning) })),
+    hasNoStatements: inbox?.row.hasNoStatements,
+    isForwarded: inbox === undefined ? record?.responses !== undefined : inbox.row.store === 'forward',
+    inbox: inbox === undefined ? null : rowFactsOf(inbox.row),
+    expiresAt: expiryOf(expiresAt),
+  };
+}
+
+function appliedAtOf(inbox: InboxRecord | undefined): string | undefined {
+  const at = inbox?.row.status === 'processed' ? inbox.row.application?.at : undefined;
+  return at === undefined || toIso(at) === inbox?.processedAt ? undefined : toIso(at);
+}
+
+const expiryOf = (at: EpochSeconds | undefined): string | null => (at === undefined ? null : toIso(epochMs(at * 1000)));
+
+const rowFactsOf = ({ status, failures, leaseUntil, steps, bodyHash, expiresAt }: InboxRow): EventDetail['inbox'] => ({
+  status,
+  failedAttempts: failures,
+  leaseUntil: leaseUntil === undefined ? null : toIso(leaseUntil),
+  steps: finishedSteps(steps).map(([name, { finishedAt }]) => ({ name, finishedAt })),
+  bodyHash,
+  expiresAt: expiryOf(expiresAt),
+});
+
+/**
+ * Lists the failures in history, plus the inbox row's last error if that is newer. History can lag, because it is
+ * written after the inbox row and the write may be queued.
+ */
+function failuresOf({ record, inbox }: KnownEvent): EventDetail['failures'] {
+  if (record?.erased !== undefined) return [];
+  const recorded = (record?.failures ?? []).map((failure) => ({ ...failure, at: toIso(failure.at) }));
+  return [...recorded, ...lastFailureOf(inbox).filter(({ at }) => at > (recorded.at(-1)?.at ?? ''))];
+}
+
+/** When the retries of an event in this status end, if a time limit applies. */
+export const retryUntilOf = (status: EventStatus, row: InboxRow | undefined): string | undefined =>
+  row?.retryUntil !== undefined && (status === 'failed' || status === 'claimed') ? toIso(row.retryUntil) : undefined;
+
+/** When the next retry is due. Only a failed event has one, although the row keeps the time in other statuses too. */
+export const nextAttemptOf = (status: EventStatus, row: InboxRow | undefined): string | undefined =>
+  row?.nextAttemptAt !== undefined && status === 'failed' ? toIso(row.nextAttemptAt) : undefined;
+
+function lastFailureOf(inbox: InboxRecord | undefined): EventDetail['failures'] {
+  if (inbox?.lastError === undefined) return [];
+  const { at, ...error } = inbox.lastError;
+  return [{ at, attempt: inbox.row.attempts, error }];
+}
+
+const actionOf = (action: OperatorAction['action'], decision: OperatorNote | undefined): OperatorAction[] =>
+  decision === undefined ? [] : [{ action, at: toIso(decision.at), by: decision.by, reason: decision.reason }];

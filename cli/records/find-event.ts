@@ -1,0 +1,100 @@
+import type { Source } from '../../lambda/authoring/define-sources.ts';
+import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-id.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import type { OperatorInbox } from '../aws/operator-inbox.ts';
+import { requireSourceName } from '../base/known-source.ts';
+import { pastedIdAdvice } from '../base/pasted-text.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { listInbox } from './list-rows.ts';
+
+/**
+ * Whether the name is one of Oncehook's pseudo-sources, whose rows record consumed outbox messages and `alsoOnce`
+ * names.
+ */
+export const isOwnSource = (name: string): boolean => [OUTBOX_SOURCE, ALSO_SOURCE, ALSO_MESSAGE_SOURCE].includes(name);
+
+/**
+ * Finds an event's inbox row by the provider's ID or by the ID that the inbox lists. The two differ if the ID is very
+ * long, or if the source builds a composite ID from several values, of which the provider shows one.
+ *
+ * A part of a composite ID is not a key. It is searched for first among failed and parked events, which are indexed,
+ * and then in the whole table.
+ *
+ * @param agreeToScan Called before the table scan. It throws a UserError to prevent the scan.
+ * @throws UserError if no row or several rows match, or if the source is unknown.
+ */
+export async function findEvent(
+  deployment: Pick<Deployment, 'inbox' | 'sources' | 'sourceNames'>,
+  source: string,
+  eventId: string,
+  agreeToScan: (why: string) => Promise<void>,
+): Promise<InboxRecord> {
+  const inbox = await deployment.inbox();
+  const names = new Set([eventId, inboxEventId(eventId)]);
+  for (const name of names) {
+    const found = await inbox.read(inboxKey(source, name));
+    if (found !== undefined) return found;
+  }
+  if (!isOwnSource(source)) requireSourceName(deployment, source);
+  const advice = pastedIdAdvice(eventId);
+  if (
+    advice === undefined &&
+    !isOwnSource(source) &&
+    mayHaveCompositeIds((await deployedSources(deployment))?.get(source))
+  ) {
+    const found = await findOne(inbox, source, eventId, false);
+    if (found !== undefined) return found;
+    await agreeToScan(`No event has the ID ${printable(eventId)}. A table scan can find IDs that contain it.`);
+    const finished = await findOne(inbox, source, eventId, true);
+    if (finished !== undefined) return finished;
+  }
+  throw new UserError(
+    `Event not found in the inbox of ${source}. ${advice ?? 'It was not received, was ignored, is still queued or has expired. IDs are case-sensitive.'}`,
+  );
+}
+
+/** Whether a source's event IDs may join several values. True if its definition is unavailable. */
+export const mayHaveCompositeIds = (source: Source | undefined): boolean =>
+  source?.provider.id.some((location) => isJoined(location) || 'derive' in location) ?? true;
+
+/** The most IDs to list in an error message, which keeps it readable. */
+const MOST_NAMED = 20;
+
+async function findOne(
+  inbox: OperatorInbox,
+  source: string,
+  part: string,
+  all: boolean,
+): Promise<InboxRecord | undefined> {
+  const prefix = inboxKey(source, '');
+  const keys: string[] = [];
+  for await (const page of listInbox(inbox, { prefix, all, status: undefined, contains: undefined })) {
+    keys.push(
+      ...page
+        // A type can be part of an ID, but it does not identify an event.
+        .filter((listed) => listed.kind !== 'row' || listed.record.row.type !== part)
+        .map((listed) => (listed.kind === 'row' ? listed.record.row.key : listed.key))
+        .filter((key) => hasIdPart(key.slice(prefix.length), part)),
+    );
+    if (keys.length > MOST_NAMED) break;
+  }
+  const [key] = keys;
+  if (key === undefined) return undefined;
+  // Reread the row, because listings are eventually consistent.
+  if (keys.length === 1) return inbox.read(key);
+  throw severalMatches(keys.map((each) => each.slice(prefix.length)));
+}
+
+/** The error for an ID part that matches several events. */
+export function severalMatches(ids: readonly string[]): UserError {
+  const shown = ids
+    .slice(0, MOST_NAMED)
+    .map((id) => printable(shellWord(id)))
+    .join(', ');
+  return new UserError(`Several events match: ${shown}${ids.length > MOST_NAMED ? ', …' : ''}. Pass the full ID.`);
+}

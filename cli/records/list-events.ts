@@ -1,0 +1,102 @@
+import { matchesApplication } from '../../lambda/core/inbox/application.ts';
+import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
+import { type EventSummary, summaryOf } from './event-summary.ts';
+import { isOwnSource } from './find-event.ts';
+import { withConsumerStatus } from './messages.ts';
+import { type EventFilter, matches, searchHistory, searchLegacy } from './search-history.ts';
+
+export interface EventQuery extends EventFilter {
+  /** From the previous page of the same query. */
+  readonly cursor?: string | undefined;
+  /** @default 50 */
+  readonly limit?: number | undefined;
+}
+
+export interface EventPage {
+  readonly events: readonly EventSummary[];
+  /** The cursor of the next page, absent on the last page. Even a short or empty page can have a cursor. */
+  readonly cursor: string | undefined;
+}
+
+/** Bounds the time and cost of one call whose filter matches few events. */
+const MAX_EXAMINED = 1000;
+
+/** Lists one page of events, newest first. Without history it pages through the inbox, sorted only within each page. */
+export async function listEvents(services: EventServices, query: EventQuery): Promise<EventPage> {
+  const { limit = 50 } = query;
+  const { events, cursor } = await (services.history === undefined
+    ? listFromInbox(services, query, limit)
+    : listFromHistory(requireHistory(services), query, limit));
+  return { events: await withConsumerStatus(services, events), cursor };
+}
+
+async function listFromHistory(services: HistoryServices, query: EventQuery, limit: number): Promise<EventPage> {
+  const isFiltered =
+    (query.source ?? query.type ?? query.status) !== undefined || !matchesApplication(undefined, query);
+  const pageSize = isFiltered ? MAX_KEYS_AT_ONCE : Math.min(limit, MAX_KEYS_AT_ONCE);
+  const events: EventSummary[] = [];
+  let examined = 0;
+  for await (const page of searchHistory(services, { ...query, pageSize })) {
+    const taken = page.events.slice(0, limit - events.length);
+    events.push(...taken.map(summaryOf));
+    examined += pageSize;
+    if (taken.length < page.events.length) return { events, cursor: taken.at(-1)?.cursor };
+    if (events.length === limit || examined >= MAX_EXAMINED) return { events, cursor: page.cursor };
+  }
+  return { events, cursor: undefined };
+}
+
+async function listFromInbox({ inbox }: EventServices, query: EventQuery, limit: number): Promise<EventPage> {
+  if (query.tag !== undefined) return { events: [], cursor: undefined };
+  const { rows, lastKey } = await inbox.scanPage(query.cursor, MAX_EXAMINED);
+  const found = eventRows(rows)
+    .map((row) => ({ record: undefined, inbox: row }))
+    .filter((event) => matches(event, query));
+  const events = found.slice(0, limit).map(summaryOf);
+  return { events: newestFirst(events), cursor: found.length > limit ? events.at(-1)?.key : lastKey };
+}
+
+/** Lists parked events from history and the inbox. It receives no queue message, so it hides none from other operators. */
+export async function listParked(
+  services: EventServices,
+  limit = 1000,
+): Promise<{ readonly events: readonly EventSummary[]; readonly isTruncated: boolean }> {
+  const found = new Map<string, EventSummary>();
+  const { history } = services;
+  let hasUnread = false;
+  // Read the index partition of earlier releases first. The scheduled cleanup moves records from there to the `parked`
+  // partition, so in this order a record that is being moved is found in at least one of them.
+  for await (const page of history === undefined ? [] : searchLegacy({ ...services, history }, { status: 'parked' })) {
+    for (const event of page.events) found.set(event.record.key, summaryOf(event));
+    hasUnread = page.cursor !== undefined;
+  }
+  for await (const event of parkedCandidates(services)) {
+    if (event.status === 'parked') found.set(event.key, event);
+    if (found.size > limit) break;
+  }
+  return { events: newestFirst([...found.values()]).slice(0, limit), isTruncated: hasUnread || found.size > limit };
+}
+
+async function* parkedCandidates(services: EventServices): AsyncIterable<EventSummary> {
+  const { history, inbox } = services;
+  if (history !== undefined) {
+    for await (const page of searchHistory({ ...services, history }, { timelines: ['parked'] }))
+      yield* page.events.map(summaryOf);
+  }
+  // The inbox also lists the events that were parked before history was enabled, and those of sources that opt out of
+  // history.
+  for await (const page of inbox.attention('parked', '')) {
+    const rows = eventRows(page);
+    const records = await history?.readMany(rows.map(({ row }) => row.key));
+    yield* rows.map((row) => summaryOf({ record: records?.get(row.row.key), inbox: row }));
+  }
+}
+
+const isEvent = ({ row }: InboxRecord): boolean => !isOwnSource(row.source) && row.markerOf === undefined;
+
+const eventRows = (rows: readonly ListedRow[]): readonly InboxRecord[] =>
+  rows.flatMap((listed) => (listed.kind === 'row' && isEvent(listed.record) ? [listed.record] : []));
+
+const newestFirst = (events: readonly EventSummary[]): readonly EventSummary[] =>
+  events.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt));

@@ -1,0 +1,89 @@
+/** Finds out what became of an event's messages. Its inbox row lists their topics, so this needs no history. */
+import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import type { EventMessage } from '../base/views.ts';
+import type { EventServices } from './event-services.ts';
+import type { EventDetail, EventSummary } from './event-summary.ts';
+
+/** Reads the consumer's inbox rows, by message ID. A message that the consumer has not claimed has none. */
+export async function readConsumerRows(
+  { inbox }: Pick<EventServices, 'inbox'>,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, InboxRecord>> {
+  const found = new Map<string, InboxRecord>();
+  const unique = [...new Set(ids)];
+  for (let n = 0; n < unique.length; n += MAX_KEYS_AT_ONCE) {
+    const group = unique.slice(n, n + MAX_KEYS_AT_ONCE);
+    const rows = await inbox.readMany(group.map(consumerKey));
+    for (const id of group) {
+      const listed = rows.get(consumerKey(id));
+      if (listed?.kind === 'row') found.set(id, listed.record);
+    }
+  }
+  return found;
+}
+
+/** Gives the messages of these events their status in the consumer, with one request per 100 messages. */
+export async function withConsumerStatus<Event extends EventSummary>(
+  services: EventServices,
+  events: readonly Event[],
+): Promise<readonly Event[]> {
+  const ids = events.flatMap(({ messages = [] }) => messages.map(({ id }) => id));
+  const rows = await readConsumerRows(services, ids);
+  return events.map((event) => ({
+    ...event,
+    messages: event.messages?.map((message) => {
+      const record = rows.get(message.id);
+      if (record === undefined) return message;
+      const { status, lastError } = record.row;
+      return {
+        ...message,
+        status: status === 'processed' ? 'consumed' : status,
+        at: record.processedAt ?? record.lastError?.at,
+        lastError: event.payload === 'erased' ? undefined : lastError,
+      };
+    }),
+  }));
+}
+
+/** Like {@link withConsumerStatus} for one event, and also locates the messages that no consumer has claimed. */
+export async function locateMessages(
+  services: EventServices,
+  event: EventDetail,
+): Promise<readonly EventMessage[] | undefined> {
+  const [{ messages } = event] = await withConsumerStatus(services, [event]);
+  return (
+    messages &&
+    Promise.all(messages.map((each) => (each.status === 'emitted' ? locate(services, each) : noteReplay(event, each))))
+  );
+}
+
+/** A replay reuses the IDs of its messages, so `consumed` may describe the message of an earlier application. */
+function noteReplay({ timeline, processedAt }: EventDetail, message: EventMessage): EventMessage {
+  const { status, at = '' } = message;
+  const isEarlier =
+    status === 'consumed' && at < (processedAt ?? '') && timeline.some(({ kind }) => kind === 'cleared');
+  return isEarlier
+    ? {
+        ...message,
+        note: 'It was consumed before the replay. The consumer skips a new message with this ID as a duplicate.',
+      }
+    : message;
+}
+
+async function locate({ deployment }: EventServices, message: EventMessage): Promise<EventMessage> {
+  const row = await (await deployment.outbox()).read(message.id);
+  if (row === undefined) return { ...message, status: 'dispatched', note: await describeReader(deployment) };
+  return row.kind === 'pending' && row.message.state !== 'stuck'
+    ? { ...message, status: 'pending', note: 'It has not been sent to the outbox queue yet.' }
+    : { ...message, status: 'stuck', note: 'It could not be sent to the outbox queue. See oncehook outbox pending.' };
+}
+
+async function describeReader(deployment: EventServices['deployment']): Promise<string> {
+  if (deployment.hasDeliveries) return 'It was queued for your outbound webhook targets. Deliveries are in the logs.';
+  const hasConsumer = await deployment.hasConsumer();
+  if (hasConsumer === undefined) return 'No consumer has started it. It is queued, or another reader has it.';
+  return hasConsumer
+    ? 'The consumer has not started it.'
+    : 'Another reader of the outbox queue has it, because this stack has no consumer.';
+}

@@ -1,0 +1,114 @@
+import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import type { EventMessage, TimelineEntry } from '../base/views.ts';
+import { describeResponse, NO_STATEMENTS } from './describe-response.ts';
+import type { EventSummary } from './event-summary.ts';
+import type { InspectedEvent } from './inspect-event.ts';
+import { userFrames } from './row-report.ts';
+import { describeSupersession, earlierRequestNotes } from './sequence-report.ts';
+import { describeError, isWaiting, shownStatus } from './shown-status.ts';
+
+export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
+
+/** One line of JSON with exact integers and no character that a terminal would interpret. */
+export const asJsonLine = (value: unknown): string => escapeControls(stringifyJson(value));
+
+export const countOf = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;
+
+/** The source and ID, quoted so that they can be pasted into another command. */
+export const nameOf = ({ source, eventId }: Pick<EventSummary, 'source' | 'eventId'>): string =>
+  printable(`${source} ${shellWord(eventId)}`);
+
+export function summaryAsLine(event: EventSummary): string {
+  const { receivedAt, type, tags, lastError, parkReason, release, messages = [] } = event;
+  const why = lastError === null ? parkReason : describeError(lastError);
+  const columns = [
+    shownStatus(event).padEnd(10),
+    receivedAt,
+    `${nameOf(event)} (${type})`,
+    tags.length === 0 ? null : `[${tags.join(', ')}]`,
+    release === undefined ? null : `release ${release}`,
+    why,
+    ...messages.map((each) => (each.status === 'emitted' ? null : `${each.topic}: ${shownStatus(each)}`)),
+  ];
+  return printable(columns.filter((column) => column !== null).join('  '));
+}
+
+type Line = readonly [label: string, value: string | null];
+
+/** @param bodies The start of each response body, by the time of its response. */
+export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<string, string>> = {}): readonly string[] {
+  const { inbox, timeline, lastError } = event;
+  const status = shownStatus(event);
+  const waits = timeline.some(({ error }) => isWaiting(error)) ? ' (waits are not counted)' : '';
+  const applications = timeline.filter(({ kind }) => kind === 'processed').length;
+  const lastFailure = timeline.findLast(({ error }) => error !== undefined);
+  const hasBodies = timeline.some(({ response }) => response?.hasBody === true && bodies[response.at] === undefined);
+  const lines: readonly Line[] = [
+    ['status', event.parkReason === null ? status : `${status} (${event.parkReason})`],
+    ['because', status === 'waiting' ? (lastError?.message ?? null) : null],
+    ['inbox', inbox === null || inbox.status === event.status ? null : inbox.status],
+    ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
+    ...earlierRequestNotes(event, event.isForwarded).map((note): Line => ['note', note]),
+    ['applied as', event.appliedAs?.replace('#', ' ') ?? null],
+    ['applied', applications > 1 ? `${applications} times` : null],
+    ['release', event.release ?? null],
+    ['committed', event.appliedAt ?? null],
+    ...event.warnings.map(({ warning, advice }): Line => ['warning', `${warning}: ${advice}`]),
+    ['statements', event.hasNoStatements === true ? NO_STATEMENTS : null],
+    ...(event.messages ?? []).flatMap(messageAsLines),
+    ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),
+    ['repair of', event.repair === undefined ? null : nameOf({ ...event, source: event.repair.source })],
+    ['type', event.type],
+    ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
+    ['result', event.result === null ? null : stringifyJson(event.result)],
+    ['attempts', inbox === null ? '0' : `${event.attempts} started, ${inbox.failedAttempts} failed${waits}`],
+    ['claimed', inbox === null || inbox.leaseUntil === null ? null : `until ${inbox.leaseUntil}`],
+    ['next retry', event.nextAttemptAt ?? null],
+    ['retried', event.retryUntil === undefined ? null : `until ${event.retryUntil}`],
+    ...timeline.flatMap((entry) => entryAsLines(entry, entry === lastFailure, bodies)),
+    ...(inbox?.steps ?? []).map(({ name, finishedAt }): Line => ['step done', `${name} (${finishedAt})`]),
+    ['responses', hasBodies ? 'stored (print them with --responses)' : null],
+    ['payload', event.payload === 'stored' ? 'stored (print it with --body)' : event.payload],
+    ['sha256', inbox?.bodyHash ?? null],
+    ['dedup ends', inbox?.expiresAt ?? null],
+    ['expires', event.expiresAt ?? 'not in this status'],
+  ];
+  return [
+    nameOf(event),
+    ...lines.flatMap(([label, value]) => {
+      if (value === null) return [];
+      return `  ${label.padEnd(10)}  ${label === BODY_LABEL ? escapeControls(value) : printable(value)}`;
+    }),
+  ];
+}
+
+const messageAsLines = (message: EventMessage): readonly Line[] => [
+  ['message', `${message.topic}: ${shownStatus(message)} (${shellWord(message.id)})`],
+  ['', message.note ?? (message.lastError === undefined ? null : describeError(message.lastError))],
+];
+
+/**
+ * The label of a response body. A body is escaped instead of shortened, and stays on one line, so that it cannot
+ * imitate other output lines.
+ */
+const BODY_LABEL = '  body';
+
+function entryAsLines(
+  { at, kind, attempt, error, response, by, reason, was }: TimelineEntry,
+  showsStack: boolean,
+  bodies: Readonly<Record<string, string>>,
+): readonly Line[] {
+  const failure = error === undefined ? '' : `  ${describeError(error)}`;
+  const label = kind === 'failed' || kind === 'responded' ? `attempt ${attempt}` : kind;
+  const decision = by === undefined ? '' : ` by ${by}${was === undefined ? '' : `, was ${was}`}: ${reason}`;
+  return [
+    [isWaiting(error) ? 'waiting' : label, `${at}${failure}${decision}`],
+    ['', error?.location === undefined ? null : `at ${error.location}`],
+    ...(showsStack ? userFrames(error?.stack) : []).map((frame, n): Line => [n === 0 ? '  stack' : '', frame]),
+    ...(error?.causes ?? []).map(({ name, message }): Line => ['', `caused by ${name}: ${message}`]),
+    ['  response', response === undefined ? null : describeResponse(response)],
+    [BODY_LABEL, response === undefined ? null : (bodies[response.at] ?? null)],
+  ];
+}

@@ -1,0 +1,93 @@
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
+import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { nextAttemptOf, retryUntilOf } from './event-summary.ts';
+import { describeSupersession, supersessionsOf } from './sequence-report.ts';
+
+/** A row's `--json` output. It omits step results and the claim token. */
+export const rowAsJson = ({ row, processedAt, result, lastError, history, conflicts }: InboxRecord) => ({
+  source: row.source,
+  eventId: row.eventId,
+  type: row.type,
+  status: row.status,
+  receivedAt: toIso(row.receivedAt),
+  processedAt: processedAt ?? null,
+  leaseUntil: row.leaseUntil === undefined ? null : toIso(row.leaseUntil),
+  attempts: row.attempts,
+  failures: row.failures,
+  nextAttemptAt: nextAttemptOf(row.status, row),
+  retryUntil: retryUntilOf(row.status, row),
+  bodyHash: row.bodyHash,
+  expiresAt: expiry(row.expiresAt) ?? null,
+  steps: finishedSteps(row.steps).map(([name, { finishedAt }]) => ({ name, finishedAt })),
+  result: result ?? null,
+  lastError: lastError ?? null,
+  appliedAs: row.appliedAs ?? null,
+  ...(conflicts !== undefined && { supersededBy: supersessionsOf({ conflicts }) }),
+  history,
+});
+
+/** Formats a row for `inbox show`, one field per line. */
+export function rowAsText({ row, processedAt, result, lastError, history, conflicts }: InboxRecord): readonly string[] {
+  const lines: (readonly [string, string | undefined])[] = [
+    ['status', row.status],
+    ...supersessionsOf({ conflicts }).map((each) => ['because', describeSupersession(each)] as const),
+    ['type', row.type],
+    ['received', toIso(row.receivedAt)],
+    ['processed', processedAt],
+    ['applied as', row.appliedAs?.replace('#', ' ')],
+    ['result', result === undefined ? undefined : stringifyJson(result)],
+    ['claimed until', row.leaseUntil === undefined ? undefined : toIso(row.leaseUntil)],
+    ['attempts', `${row.attempts} started, ${row.failures} failed`],
+    ['next retry', nextAttemptOf(row.status, row)],
+    ['retried until', retryUntilOf(row.status, row)],
+    ['last error', lastError === undefined ? undefined : `${lastError.name}: ${lastError.message} (${lastError.at})`],
+    ['location', lastError?.location],
+    ...userFrames(lastError?.stack).map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
+    ...(lastError?.causes ?? []).map(({ name, message }) => ['caused by', `${name}: ${message}`] as const),
+    ...finishedSteps(row.steps).map(([name, step]) => ['step done', `${name} (${step.finishedAt})`] as const),
+    ...history.map(({ at, by, reason, was }) => ['cleared', `${at} by ${by}, was ${was}: ${reason}`] as const),
+    ['body sha256', row.bodyHash],
+    ['expires', expiry(row.expiresAt) ?? 'never, while it has this status'],
+  ];
+  return [
+    printable(`${row.source} ${shellWord(row.eventId)}`),
+    ...lines.flatMap(([name, value]) => (value === undefined ? [] : [`  ${name.padEnd(13)}  ${printable(value)}`])),
+  ];
+}
+
+export const LIST_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  tries  event`;
+
+/** Formats a row as one line of `inbox list`. */
+export function listedAsText(listed: ListedRow): string {
+  if (listed.kind === 'unreadable') return printable(`unreadable  ${listed.key}: ${listed.reason}`);
+  const { row, result, lastError } = listed.record;
+  const returned = result === undefined ? '' : `  ${stringifyJson(result)}`;
+  const error = lastError === undefined ? '' : `  ${lastError.name}: ${lastError.message}`;
+  const tries = String(row.attempts).padStart(5);
+  return printable(
+    `${row.status.padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${row.type})${returned}${error}`,
+  );
+}
+
+export const listedAsJson = (listed: ListedRow) =>
+  listed.kind === 'unreadable'
+    ? { kind: 'unreadable', key: listed.key, reason: listed.reason }
+    : { kind: 'event', ...rowAsJson(listed.record) };
+
+const expiry = (at: EpochSeconds | undefined): string | undefined =>
+  at === undefined ? undefined : toIso(epochMs(at * 1000));
+
+/** Omits the stack frames of Oncehook and Node.js, which only `--json` shows. */
+export const userFrames = (stack: readonly string[] = []): readonly string[] =>
+  stack.filter((frame) => !/node_modules\/oncehook\/|\bnode:/.test(frame));
+
+/** Warns that an event which is not processed now was applied before an operator cleared it. */
+export function earlierApplication({ row, history }: InboxRecord): readonly string[] {
+  const at = history.findLast(({ was }) => was === 'processed')?.processedAt;
+  return row.status === 'processed' || at === undefined
+    ? []
+    : [`It was applied before, at ${at}. A replay repeats those writes.`];
+}

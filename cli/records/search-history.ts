@@ -1,0 +1,184 @@
+import { HISTORY } from '../../lambda/contract.ts';
+import { hasExpired } from '../../lambda/core/history/history-record.ts';
+import {
+  EVENT_TIMELINES,
+  indexKeysOf,
+  LEGACY_TIMELINE,
+  partitionsOf,
+  positionAt,
+  type Timeline,
+} from '../../lambda/core/history/timeline.ts';
+import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { matchesType } from '../../lambda/core/wildcard.ts';
+import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
+import type { IndexEntry } from '../aws/operator-history.ts';
+import { printable } from '../base/printable.ts';
+import type { HistoryServices } from './event-services.ts';
+import { type EventStatus, type KnownEvent, type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
+import { isOwnSource } from './find-event.ts';
+
+/** An event must match every field that is set. */
+export interface EventFilter extends ApplicationFilter {
+  readonly source?: string | undefined;
+  /** Exact, or a wildcard such as `invoice.*`. */
+  readonly type?: string | undefined;
+  readonly status?: EventStatus | undefined;
+  readonly tag?: string | undefined;
+  /** Earliest receipt, inclusive. */
+  readonly from?: EpochMs | undefined;
+  /** Latest receipt, inclusive. */
+  readonly to?: EpochMs | undefined;
+}
+
+export interface HistorySearch extends EventFilter {
+  /**
+   * Reads only these timelines. A timeline is the part of history's time index for one group of states, such as
+   * `parked`.
+   */
+  readonly timelines?: readonly Timeline[];
+  /** Finds the events that share a stored body. */
+  readonly bodyId?: string;
+  readonly oldestFirst?: boolean;
+  readonly cursor?: string | undefined;
+  /** Index entries to examine for one page. @default 100, the maximum */
+  readonly pageSize?: number;
+}
+
+export interface HistoryPage {
+  /** Each event has the cursor that continues after it. */
+  readonly events: readonly (RecordedEvent & { readonly cursor: string })[];
+  /** Absent on the last page. */
+  readonly cursor: string | undefined;
+}
+
+/** Searches history page by page. The requests for one page do not depend on the size of the table. */
+export async function* searchHistory(services: HistoryServices, search: HistorySearch): AsyncIterable<HistoryPage> {
+  const { source, tag, pageSize = MAX_KEYS_AT_ONCE } = search;
+  if (tag === '' || Buffer.byteLength(tag ?? '') > MAX_TAG_BYTES) return;
+  const isFailedFilter = search.status === 'failed' && (tag ?? search.bodyId) === undefined;
+  const candidates = isFailedFilter ? await failedEntries(services) : undefined;
+  let { cursor } = search;
+  do {
+    const found = candidates ?? (await readIndex(services, { ...search, cursor }, pageSize + 1));
+    const entries = afterCursor(found, { ...search, cursor });
+    const page = entries.slice(0, pageSize);
+    cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
+    const wanted = page.filter(({ key }) => source === undefined || key.startsWith(inboxKey(source, '')));
+    const events = await readEvents(services, wanted);
+    yield { events: events.filter((event) => matches(event, search)), cursor };
+  } while (cursor !== undefined);
+}
+
+/**
+ * Limits `searchLegacy` to 1,000 records. The scheduled cleanup eventually moves the others to the current timelines.
+ */
+const MAX_LEGACY_PAGES = 10;
+
+/**
+ * Reads the oldest records of the legacy timeline, the index partition in which an earlier release kept both parked and
+ * queued events. The last page has a cursor if records remain.
+ */
+export async function* searchLegacy(services: HistoryServices, filter: EventFilter): AsyncIterable<HistoryPage> {
+  let pages = 0;
+  for await (const page of searchHistory(services, { ...filter, timelines: [LEGACY_TIMELINE], oldestFirst: true })) {
+    yield page;
+    pages += 1;
+    if (pages === MAX_LEGACY_PAGES) return;
+  }
+}
+
+/**
+ * Whether an event matches the filter. It also repeats the checks that an index made, because indexes lag behind the
+ * table.
+ */
+export function matches(event: KnownEvent, filter: EventFilter): boolean {
+  const { source, type, status, tag, from, to } = filter;
+  const { record, inbox } = event;
+  const { key, receivedAt } = record === undefined ? inbox.row : record;
+  const types = record === undefined ? [inbox.row.type] : record.types;
+  return (
+    (source === undefined || key.startsWith(inboxKey(source, ''))) &&
+    (type === undefined || types.some((each) => matchesType(type, each))) &&
+    (status === undefined || statusOf(event) === status) &&
+    (tag === undefined || record?.tags.includes(tag) === true) &&
+    matchesApplication(inbox?.row.application, filter) &&
+    receivedAt >= (from ?? receivedAt) &&
+    receivedAt <= (to ?? receivedAt)
+  );
+}
+
+/** Reads the next `count` entries of every partition that can hold a match. */
+async function readIndex({ history }: HistoryServices, search: HistorySearch, count: number): Promise<IndexEntry[]> {
+  const { cursor, oldestFirst = false } = search;
+  const from = search.from === undefined ? undefined : positionAt(Math.max(0, search.from));
+  const to = search.to === undefined ? undefined : positionAt(search.to + 1);
+  const range = oldestFirst ? { from: cursor ?? from, to } : { from, to: cursor ?? to, newestFirst: true };
+  // The range includes the cursor's own entry.
+  const found = await Promise.all(
+    partitionsFor(search).map((each) => history.query({ ...each, ...range, limit: count + 1 })),
+  );
+  return found.flat();
+}
+
+function afterCursor(entries: readonly IndexEntry[], { cursor, oldestFirst = false }: HistorySearch): IndexEntry[] {
+  // An event that is moving between timelines can be in two partitions.
+  const unique = new Map(entries.map((entry) => [entry.key, entry]));
+  const sorted = [...unique.values()]
+    .filter(({ position }) => cursor === undefined || (oldestFirst ? position > cursor : position < cursor))
+    .sort((a, b) => (a.position < b.position ? -1 : 1));
+  return oldestFirst ? sorted : sorted.reverse();
+}
+
+const TIMELINES_OF_STATUS: Partial<Record<EventStatus, readonly Timeline[]>> = {
+  ignored: ['ignored'],
+  queued: ['queued', LEGACY_TIMELINE],
+  parked: ['parked', LEGACY_TIMELINE],
+};
+
+function partitionsFor({ bodyId, tag, status, timelines }: HistorySearch): { index: string; partition: string }[] {
+  if (bodyId !== undefined) return [{ index: HISTORY.bodyIndex, partition: bodyId }];
+  if (tag !== undefined) return HISTORY.tagIndexes.map((index) => ({ index, partition: tag }));
+  const only = timelines ?? (status === undefined ? undefined : TIMELINES_OF_STATUS[status]);
+  const partitions = (only ?? EVENT_TIMELINES).flatMap(partitionsOf);
+  return partitions.map((partition) => ({ index: HISTORY.timeIndex, partition }));
+}
+
+async function readEvents(
+  { history, inbox, clock }: HistoryServices,
+  entries: readonly IndexEntry[],
+): Promise<HistoryPage['events']> {
+  const records = await history.readMany(entries.map(({ key }) => key));
+  const rows = await inbox.readMany([...records.values()].map(({ key, rowKey = key }) => rowKey));
+  return entries.flatMap(({ key, position }) => {
+    const record = records.get(key);
+    if (record === undefined || hasExpired(record, clock.now())) return [];
+    const row = rows.get(record.rowKey ?? key);
+    if (row?.kind === 'unreadable') {
+      throw new UserError(`Cannot read ${printable(key)}: ${row.reason}. Use the CLI of the deployed version.`);
+    }
+    return [{ record, inbox: row?.record, cursor: position }];
+  });
+}
+
+/**
+ * Finds failed events through the inbox's attention index. While failed events are rare, that is cheaper than reading
+ * history's time index.
+ *
+ * @returns `undefined` if there are too many, or if history has no record under an inbox row's key, as happens when the
+ * row was created under an earlier event ID rule.
+ */
+async function failedEntries({ inbox, history }: HistoryServices): Promise<readonly IndexEntry[] | undefined> {
+  const rowKeys = await inbox.attentionKeys('failed', MAX_KEYS_AT_ONCE);
+  if (rowKeys === undefined) return undefined;
+  const keys = rowKeys.filter((key) => !isOwnSource(splitKey(key).source));
+  const records = await history.readMany(keys);
+  if (records.size < keys.length) return undefined;
+  return [...records.values()].map(({ key, receivedAt, itemIndex }) => ({
+    key,
+    position: indexKeysOf('other', key, receivedAt, itemIndex).position,
+  }));
+}

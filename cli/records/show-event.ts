@@ -1,0 +1,142 @@
+import { hasExpired } from '../../lambda/core/history/history-record.ts';
+import { inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
+import { unpackBody } from '../../lambda/core/queue/envelope.ts';
+import { asOriginal } from '../../lambda/core/repair.ts';
+import { toIso } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { inflate } from '../../lambda/receive/inflate.ts';
+import type { StoredEvent } from '../aws/operator-history.ts';
+import { requireSourceName } from '../base/known-source.ts';
+import { pastedIdAdvice } from '../base/pasted-text.ts';
+import { printable } from '../base/printable.ts';
+import { type EventServices, requireHistory } from './event-services.ts';
+import { type KnownEvent, summaryOf } from './event-summary.ts';
+import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
+import { severalMatches } from './find-event.ts';
+import { nameOf } from './report.ts';
+
+export interface EventPayload extends Pick<StoredEvent, 'headers'> {
+  /** The uncompressed body of the whole delivery, or the payload that its verifier decoded. */
+  readonly bytes: Uint8Array;
+  /** The uncompressed body, if `bytes` is a decoded payload. */
+  readonly received?: Uint8Array;
+  readonly itemIndex: StoredEvent['itemIndex'];
+}
+
+/** Larger than any allowed `maxBodyBytes`. */
+const MAX_INFLATED_BYTES = 64 * 1024 * 1024;
+
+/** Looks an event up by the provider's ID or by the ID that Oncehook lists. */
+export async function findEvent(
+  { history, inbox, clock }: EventServices,
+  source: string,
+  eventId: string,
+): Promise<KnownEvent | undefined> {
+  for (const id of new Set([eventId, inboxEventId(eventId)])) {
+    if (Buffer.byteLength(id) > MAX_EVENT_ID_BYTES) continue;
+    const key = inboxKey(source, id);
+    const record = await history?.read(key);
+    const row = await inbox.read(record?.rowKey ?? key);
+    if (record !== undefined && !hasExpired(record, clock.now())) return { record, inbox: row };
+    if (row !== undefined && row.row.markerOf === undefined) return { record: undefined, inbox: row };
+  }
+  return undefined;
+}
+
+/** Also accepts one part of a composite ID, other than the type. @throws UserError unless exactly one event matches. */
+export async function requireEvent(services: EventServices, source: string, eventId: string): Promise<KnownEvent> {
+  const event = await findEvent(services, source, eventId);
+  if (event !== undefined) return event;
+  requireSourceName(services.deployment, source);
+  const notFound = (hint: string) => new UserError(`Event "${printable(eventId)}" was not found. ${hint}`);
+  const advice = pastedIdAdvice(eventId);
+  if (advice !== undefined) throw notFound(advice);
+
+  const { ids, isComplete } = await findByIdPart(services, eventId, { source, fallsBackToInbox: true });
+  const events = (await Promise.all(ids.map((id) => findEvent(services, source, id.eventId))))
+    .filter((each) => each !== undefined)
+    .filter((each) => summaryOf(each).type !== eventId);
+  if (events.length > 1) throw severalMatches(events.map((each) => summaryOf(each).eventId));
+  if (!isComplete) throw notFound(`To scan the whole inbox for its full ID, run: oncehook inbox show ${source} ID`);
+  if (events[0] !== undefined) return events[0];
+  throw notFound(
+    `It was never received or has expired. Look for its exact ID with: oncehook events list --source ${source}`,
+  );
+}
+
+/** Like {@link requireEvent}, in every source. */
+export async function requireEventOfAnySource(services: EventServices, eventId: string): Promise<KnownEvent> {
+  const findAll = async (ids: PartMatches['ids']): Promise<readonly KnownEvent[]> =>
+    (await Promise.all(ids.map((id) => findEvent(services, id.source, id.eventId))))
+      .filter((each) => each !== undefined)
+      .filter((each) => summaryOf(each).type !== eventId);
+  const { sourceNames } = services.deployment;
+  const notFound = (hint: string) => new UserError(`Event "${printable(eventId)}" was not found. ${hint}`);
+
+  let events = await findAll(sourceNames.map((source) => ({ source, eventId })));
+  if (events.length === 0) {
+    if (sourceNames.includes(eventId)) throw new UserError(`${eventId} is a source. Add the event's ID after it.`);
+    const advice = pastedIdAdvice(eventId);
+    if (advice !== undefined) throw notFound(advice);
+    const { ids, isComplete } = await findByIdPart(services, eventId, { fallsBackToInbox: true });
+    if (!isComplete) throw notFound('The search was too large to finish. Pass its source and its full ID.');
+    events = await findAll(ids);
+  }
+  const [event, ...others] = events;
+  if (event === undefined) throw notFound('It was never received or has expired. IDs are case-sensitive.');
+  if (others.length === 0) return event;
+  const names = events.map((each) => nameOf(summaryOf(each))).join(', ');
+  throw new UserError(`Several events match: ${names}. Pass the source and the ID.`);
+}
+
+/**
+ * The start of each response body as text, by the ISO time of its response. Invalid UTF-8 becomes U+FFFD.
+ *
+ * @throws UserError without the payload permission.
+ */
+export async function readResponseBodies(
+  { history }: EventServices,
+  event: KnownEvent | undefined,
+): Promise<Readonly<Record<string, string>>> {
+  if (history === undefined || event?.record?.responses === undefined) return {};
+  const bodies = await history.readResponseBodies(event.record.key);
+  return Object.fromEntries([...bodies].map(([at, bytes]) => [toIso(at), Buffer.from(bytes).toString()]));
+}
+
+/** @returns `undefined` if no payload is stored. @throws UserError without the payload permission. */
+export async function readPayload(
+  services: EventServices,
+  source: string,
+  eventId: string,
+): Promise<EventPayload | undefined> {
+  const record = (await findEvent(services, source, eventId))?.record;
+  const stored = record === undefined ? undefined : await services.history?.load(record);
+  return stored === undefined ? undefined : payloadOf(stored);
+}
+
+/** @throws UserError that explains why there is no payload. */
+export async function requireStored(services: EventServices, { record }: KnownEvent): Promise<StoredEvent> {
+  const { history } = requireHistory(services);
+  if (record?.erased !== undefined) throw new UserError(`The payload was erased by ${printable(record.erased.by)}.`);
+  const stored = record === undefined ? undefined : await history.load(record);
+  if (stored !== undefined) return stored;
+  if (services.deployment.isLocal && record?.bodyId !== undefined) {
+    throw new UserError(
+      'The payload was too large for the table, and the emulator does not keep S3 objects between runs, even with --data.',
+    );
+  }
+  throw new UserError(
+    'History has no payload for this event. It expired, arrived while history was off, or is still being written. ' +
+      'If the event is parked, try: oncehook dlq show ID --body',
+  );
+}
+
+/** The payload as handlers read it. */
+export async function payloadOf(stored: StoredEvent): Promise<EventPayload> {
+  const { body, contentEncoding, itemIndex } = stored;
+  const { headers } = asOriginal(stored);
+  const { rawBody, decoded } = unpackBody(stored, body.bytes);
+  const inflated = await inflate(rawBody, contentEncoding, MAX_INFLATED_BYTES);
+  const received = inflated.kind === 'inflated' ? inflated.bytes : rawBody;
+  return { headers, itemIndex, ...(decoded === undefined ? { bytes: received } : { bytes: decoded, received }) };
+}

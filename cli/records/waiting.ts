@@ -1,0 +1,157 @@
+/**
+ * Counts the events that were received and are neither finished nor parked. The inbox's attention index lists those
+ * that have failed, and history's `queued` timeline adds those that have had no attempt. The count comes from one page
+ * of each index partition, and the oldest event and latest error come from a sample, so the number of requests does not
+ * grow with the backlog.
+ */
+
+import { HISTORY } from '../../lambda/contract.ts';
+import { partitionsOf } from '../../lambda/core/history/timeline.ts';
+import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { epochMs, toIso } from '../../lambda/core/time.ts';
+import { describeAge } from '../base/describe-age.ts';
+import { groupBy } from '../base/group-by.ts';
+import { plural, printable } from '../base/printable.ts';
+import type { Backlog, SourceBacklog } from '../base/views.ts';
+import type { EventServices } from './event-services.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+import { isOwnSource } from './find-event.ts';
+import { describeError, isWaiting } from './shown-status.ts';
+
+/**
+ * About as many keys as fit in one response from a keys-only index. With eight shards, the count is exact up to about
+ * 7,500 failed events.
+ */
+const KEYS_PER_PARTITION = 1000;
+
+/** How many events of each source to read as a sample. */
+const SAMPLED_FAILED = 400;
+const SAMPLED_OLDEST = 100;
+
+const WAITING: readonly EventStatus[] = ['queued', 'failed', 'claimed'];
+
+/** @returns the backlog, and the waiting events that were read for it. @throws UserError if AWS cannot be read. */
+export async function readBacklog(
+  services: EventServices,
+  onlySource?: string,
+): Promise<{ readonly backlog: Backlog; readonly sample: readonly KnownEvent[] }> {
+  const { deployment, inbox, history } = services;
+  const [failed, queued, queuedMessages, slotWaits] = await Promise.all([
+    inbox.firstAttentionKeys('failed', KEYS_PER_PARTITION),
+    oldestQueuedKeys(services),
+    history === undefined ? deployment.queue('events').then((queue) => queue.depth()) : null,
+    inbox.slotWaits(services.clock.now()),
+  ]);
+  const isCapped = !failed.isComplete || !queued.isComplete;
+  const sourceOf = (key: string): string => splitKey(key).source;
+  const [failedOf, queuedOf] = [groupBy(failed.keys, sourceOf), groupBy(queued.keys, sourceOf)];
+  const names = [...new Set([...failedOf.keys(), ...queuedOf.keys()])]
+    .filter((name) => !isOwnSource(name) && name === (onlySource ?? name))
+    .sort();
+
+  const sources: SourceBacklog[] = [];
+  const sample: KnownEvent[] = [];
+  for (const source of names) {
+    const [failedKeys = [], queuedKeys = []] = [failedOf.get(source), queuedOf.get(source)];
+    const sampled = new Set([...queuedKeys.slice(0, SAMPLED_OLDEST), ...failedKeys.slice(0, SAMPLED_FAILED)]);
+    const unread = new Set([...failedKeys, ...queuedKeys]).size - sampled.size;
+    const events = await readWaiting(services, [...sampled]);
+    sample.push(...events);
+    const count = events.length + unread;
+    if (count > 0) sources.push({ source, count, isCapped, isSampled: isCapped || unread > 0, ...extremesOf(events) });
+  }
+  const prefix = inboxKey(OUTBOX_SOURCE, onlySource === undefined ? '' : inboxKey(onlySource, ''));
+  const messageKeys = failed.keys.filter((key) => key.startsWith(prefix));
+  const messages = await countMessages(services, messageKeys, !failed.isComplete);
+  const slots = slotWaits
+    .filter(({ source }) => source === (onlySource ?? source))
+    .map(({ source, events, lastSlotAt }) => ({ source, count: events, lastSlotAt: toIso(lastSlotAt) }));
+  const backlog = { sources, isCapped, queuedMessages, messages, slots: slots.length === 0 ? undefined : slots };
+  return { backlog, sample };
+}
+
+/** Counts the messages that the consumer has failed or postponed. Those that it has not started have no inbox row. */
+async function countMessages(
+  services: EventServices,
+  keys: readonly string[],
+  isCapped: boolean,
+): Promise<SourceBacklog | undefined> {
+  const sample = await readWaiting({ ...services, history: undefined }, keys.slice(0, SAMPLED_FAILED));
+  const unread = Math.max(0, keys.length - SAMPLED_FAILED);
+  const count = sample.length + unread;
+  if (count === 0) return undefined;
+  return { source: OUTBOX_SOURCE, count, isCapped, isSampled: isCapped || unread > 0, ...extremesOf(sample) };
+}
+
+async function oldestQueuedKeys({ history }: EventServices) {
+  if (history === undefined) return { keys: [], isComplete: true };
+  const pages = await Promise.all(
+    partitionsOf('queued').map((partition) =>
+      history.query({ index: HISTORY.timeIndex, partition, limit: KEYS_PER_PARTITION }),
+    ),
+  );
+  const entries = pages.flat().sort((a, b) => (a.position < b.position ? -1 : 1));
+  return { keys: entries.map(({ key }) => key), isComplete: pages.every(({ length }) => length < KEYS_PER_PARTITION) };
+}
+
+/** Reads the events and keeps those that are still waiting, because an index lags behind its table. */
+async function readWaiting({ inbox, history }: EventServices, keys: readonly string[]): Promise<readonly KnownEvent[]> {
+  // Deduplicate by inbox key, because the inbox and history use different keys for an event whose row was created under
+  // an earlier event ID rule.
+  const events = new Map<string, KnownEvent>();
+  for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
+    const group = keys.slice(n, n + MAX_KEYS_AT_ONCE);
+    const records = await history?.readMany(group);
+    const rowKeyOf = (key: string): string => records?.get(key)?.rowKey ?? key;
+    const rows = await inbox.readMany(group.map(rowKeyOf));
+    for (const key of group) {
+      const [record, listed] = [records?.get(key), rows.get(rowKeyOf(key))];
+      const row = listed?.kind === 'row' ? listed.record : undefined;
+      if (record !== undefined) events.set(rowKeyOf(key), { record, inbox: row });
+      else if (row !== undefined && !events.has(key)) events.set(key, { record, inbox: row });
+    }
+  }
+  return [...events.values()].filter((event) => WAITING.includes(statusOf(event)));
+}
+
+/** When an event began to wait. */
+export function waitingSince({ record, inbox }: KnownEvent): number {
+  const { receivedAt, redrivenAt } = record === undefined ? inbox.row : record;
+  return Math.max(receivedAt, redrivenAt ?? 0);
+}
+
+function extremesOf(events: readonly KnownEvent[]): Pick<SourceBacklog, 'oldestAt' | 'latestError'> {
+  const errors = events.flatMap((event) => {
+    const { lastError, eventId } = summaryOf(event);
+    const at = event.inbox?.lastError?.at;
+    return lastError === null || at === undefined
+      ? []
+      : [{ name: lastError.name, message: lastError.message, at, eventId }];
+  });
+  const newestFirst = errors.toSorted((a, b) => b.at.localeCompare(a.at));
+  return {
+    oldestAt: events.length === 0 ? null : toIso(epochMs(Math.min(...events.map(waitingSince)))),
+    // A wait must not hide a failure.
+    latestError: newestFirst.find((error) => !isWaiting(error)) ?? newestFirst[0] ?? null,
+  };
+}
+
+/** For example `70 events waiting, the oldest for 12 minutes`. */
+export function describeWait(
+  { count, isCapped, isSampled, oldestAt }: SourceBacklog,
+  now: number,
+  noun = 'event',
+): string {
+  const waiting = `${isCapped ? 'at least ' : ''}${plural(count, noun)} waiting`;
+  if (oldestAt === null) return waiting;
+  return `${waiting}, the oldest for ${isSampled ? 'at least ' : ''}${describeAge(now - Date.parse(oldestAt))}`;
+}
+
+/** One line for a terminal, or `undefined` if no waiting event has an error. */
+export function describeLatestError({ latestError: error, isSampled }: SourceBacklog): string | undefined {
+  if (error === null) return undefined;
+  return printable(
+    `Latest ${isWaiting(error) ? 'reason' : 'error'}${isSampled ? ' in a sample' : ''} (${error.at}): ${describeError(error)}`,
+  );
+}

@@ -1,0 +1,64 @@
+import type { Sources } from '../../lambda/authoring/define-sources.ts';
+import type { Get, Post } from '../../lambda/core/http.ts';
+import type { Chance, Clock } from '../../lambda/core/ports.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import type { Account, DeploymentTarget, Session, SessionOptions } from '../aws/deployment-target.ts';
+import type { SigningSecretStore } from '../aws/secrets-manager.ts';
+import type { LocalState } from '../base/local-state.ts';
+import type { ResendLog, Terminal } from '../base/ports.ts';
+import type { Template } from '../base/templates.ts';
+
+/** The I/O available to commands. */
+export interface Context {
+  /** The CLI's version. */
+  readonly version: string;
+  readonly terminal: Terminal;
+  readonly clock: Clock;
+  readonly chance: Chance;
+  readonly post: Post;
+  readonly get: Get;
+  /** Whether the working directory or one of its ancestors has a CDK app. */
+  readonly hasApp: boolean;
+  /** Creates a project. @throws UserError naming any conflicting file. */
+  createProject(folder: string, template?: Template): void;
+  /** Runs the local emulator for this project's app. @throws UserError if the emulator is not installed. */
+  startEmulator(options: readonly string[]): Promise<void>;
+  /**
+   * Loads the application's sources.
+   *
+   * @param entry The module that exports them. @default the entry passed to the construct, else `lambda/webhooks.ts`
+   * @throws UserError
+   */
+  loadSources(entry?: string): Promise<Sources>;
+  /** `undefined` when the emulator is not running. @throws UserError */
+  readLocalState(): LocalState | undefined;
+  /** @throws UserError */
+  readFile(path: string, maxBytes: number): Promise<Uint8Array>;
+  /** @throws UserError if the file already exists or cannot be written. */
+  writeNewFile(path: string, bytes: Uint8Array): Promise<void>;
+  /** Resolves the AWS settings. Without it, clients use the SDK's defaults. @throws UserError */
+  openSession?(options: SessionOptions): Promise<Session>;
+  /** @throws UserError if the stack does not exist or is not an Oncehook stack. */
+  openDeployment(target: DeploymentTarget): Promise<Deployment>;
+  /** Opens a secret by name or ARN, without a stack. */
+  openSecrets(account: Account, secretId: string): Promise<SigningSecretStore>;
+  /** The operator's name, for audit records. */
+  operatorName(): string;
+  /** A provider's API key from the environment. */
+  apiKey(): string | undefined;
+  /** Opens the log of resends recently requested from this machine. @throws UserError if it cannot be read. */
+  openResendLog(): ResendLog;
+  /** Runs `work` with a signal that the first Ctrl-C aborts; a second one ends the process at once. */
+  untilInterrupted<T>(work: (interruption: AbortSignal) => Promise<T>): Promise<T>;
+}
+
+/** The exit code of a command. */
+export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
+
+export const EXIT = {
+  done: 0,
+  /** Invalid input, or a required service is unavailable. */
+  refused: 1,
+  /** The command ran, but its result was incomplete or not the expected one. */
+  unexpected: 2,
+} as const;

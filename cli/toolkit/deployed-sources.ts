@@ -1,0 +1,69 @@
+/**
+ * Source definitions for operator commands. They come from the deployment. The application is loaded only for what the deployment
+ * cannot supply: functions, sources that are not deployed yet, and the sources of an earlier release.
+ */
+import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import { isExpectedError } from '../base/expected-error.ts';
+import { knownSource, requireWebhookSource } from '../base/known-source.ts';
+import type { Context } from './context.ts';
+
+type Deployed = Pick<Deployment, 'sources' | 'sourceNames'>;
+type Application = Pick<Context, 'loadSources'>;
+
+/** `undefined` if the stack has no snapshots or the operator may not read them. */
+export const deployedSources = (deployment: Deployed): Promise<Sources | undefined> =>
+  deployment.sources().catch(unavailable);
+
+/** `undefined` if there is no application here or it cannot be loaded. */
+export const applicationSources = (context: Application): Promise<Sources | undefined> =>
+  context.loadSources().catch(unavailable);
+
+function unavailable(error: unknown): undefined {
+  if (isExpectedError(error)) return undefined;
+  throw error;
+}
+
+/**
+ * Finds a source for a command that can work without its definition.
+ *
+ * @returns `undefined` for a deployed source whose definition is unavailable.
+ * @throws UserError for an unknown name.
+ */
+export async function findSource(
+  deployment: Deployed,
+  context: Application,
+  name: string,
+): Promise<Source | undefined> {
+  const source = (await deployedSources(deployment))?.get(name) ?? (await applicationSources(context))?.get(name);
+  if (source === undefined) requireWebhookSource(deployment, name);
+  return source;
+}
+
+/** Returns a source that can compute event IDs. @throws UserError if that needs code which cannot be loaded. */
+export async function requireIdentifyingSource(
+  deployment: Deployed,
+  context: Application,
+  name: string,
+): Promise<Source> {
+  const deployed = (await deployedSources(deployment))?.get(name);
+  if (deployed !== undefined && deployed.id === undefined && !presetUsesCode(deployed)) return deployed;
+  const loaded = await context.loadSources().catch((error: unknown) => {
+    if (!isExpectedError(error)) throw error;
+    requireWebhookSource(deployment, name);
+    const why = deployed === undefined ? NO_DEFINITIONS : `Source "${name}" computes event IDs in your code.`;
+    throw new UserError(`${why} ${oneLine(error)}`);
+  });
+  return knownSource(loaded, name);
+}
+
+/**
+ * Whether a preset reads event IDs or types with functions. The source snapshot stored in a deployment cannot contain
+ * functions.
+ */
+export const presetUsesCode = ({ provider }: Source): boolean =>
+  [provider, ...provider.id].some((part) => Object.values(part).some((value) => typeof value === 'function'));
+
+export const NO_DEFINITIONS =
+  'Cannot read source definitions from the deployment; they need a redeploy and cloudformation:GetTemplateSummary.';

@@ -1,0 +1,101 @@
+import { assertNever } from '../../lambda/core/assert-never.ts';
+import { ASSIGNMENT, describeClearMistake } from '../../lambda/core/pasted-value.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
+import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
+import { residueOf, withoutResidue } from '../base/pasted-text.ts';
+import type { Terminal } from '../base/ports.ts';
+
+/** Secrets Manager's limit for one value. */
+const MAX_SECRET_BYTES = 64 * 1024;
+
+/**
+ * Reads a secret from standard input or a hidden prompt, without a byte order mark or surrounding line breaks. Quotes and
+ * whitespace are removed only if `format` shows that they cannot belong to the secret.
+ *
+ * @throws UserError unless it is one line of UTF-8 text.
+ */
+export async function readSecret(
+  terminal: Terminal,
+  prompt: string,
+  format: SecretFormat | undefined,
+): Promise<string> {
+  const text = terminal.isInteractive
+    ? await terminal.askHidden(`${prompt} (not shown): `)
+    : decode(await terminal.readInput(MAX_SECRET_BYTES));
+  const line = text.replaceAll(/^[\uFEFF\r\n]+|[\r\n]+$/g, '');
+  const unquoted = withoutResidue(line);
+  // Supabase shows its secrets with the signature version in front.
+  const candidates = [line, unquoted, unquoted.replace(/^v1,(?=whsec_)/, '')];
+  const secret = candidates.find((each) => format !== undefined && fits(format, each)) ?? line;
+  if (secret.includes('\0')) throw new UserError(NOT_UTF_8);
+  // With TERM=dumb, Backspace arrives as a character.
+  if (/\p{Cc}/u.test(secret)) {
+    throw new UserError('The secret contains a line break or another control character. Provide a single line.');
+  }
+  if (secret !== line)
+    terminal.note(`note: Removed ${secret === unquoted ? residueOf(line) : 'the prefix "v1,"'} from the secret.`);
+  return secret;
+}
+
+const fits = (format: SecretFormat, secret: string): boolean =>
+  examineSecret(format, secret) === 'usable' && hasShape(format, secret);
+
+const hasShape = ({ shape }: SecretFormat, secret: string): boolean =>
+  shape === undefined || new RegExp(shape.pattern).test(secret);
+
+/**
+ * Rejects a secret that is unusable or, unless `isVerbatim`, probably a mistake.
+ *
+ * @throws UserError that names the cause and never the secret.
+ */
+export function requireUsable(format: SecretFormat, secret: string, isVerbatim: boolean): void {
+  const problem = describeProblem(format, secret);
+  if (problem !== undefined) throw new UserError(`The secret ${problem}. Nothing was changed.`);
+  const mistake = isVerbatim ? undefined : describeMistake(format, secret);
+  if (mistake !== undefined) {
+    throw new UserError(`The secret ${mistake}. Nothing was changed. Correct it, or add --verbatim if it is right.`);
+  }
+}
+
+/** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
+export function describeMistake(format: SecretFormat, secret: string): string | undefined {
+  const mistake = describeClearMistake(secret);
+  if (mistake !== undefined) return mistake;
+  if (examineSecret(format, secret) === 'too_short') return `is shorter than ${format.minKeyBytes} bytes`;
+  return hasShape(format, secret) ? undefined : `has the wrong format: expected ${format.shape?.description}`;
+}
+
+/** Why a secret cannot verify signatures. Completes "The secret …". */
+export function describeProblem(format: SecretFormat, secret: string): string | undefined {
+  const verdict = examineSecret(format, secret);
+  switch (verdict) {
+    case 'usable':
+    case 'too_short':
+      return undefined;
+    case 'empty':
+      return 'is empty';
+    case 'undecodable':
+      if (secret.startsWith('v1,')) return 'starts with "v1,", which is not part of it';
+      if (ASSIGNMENT.test(secret)) return 'looks like a variable assignment (NAME=value)';
+      if (format.publicKey !== undefined)
+        return `is not a valid ${PUBLIC_KEYS[format.publicKey]} in ${format.encoding}`;
+      return `is not ${ENCODINGS[format.encoding]}${format.stripPrefix === undefined ? '' : ` after ${format.stripPrefix}`}`;
+    default:
+      return assertNever(verdict);
+  }
+}
+
+const PUBLIC_KEYS = { ed25519: 'Ed25519 public key of 32 bytes', 'ecdsa-p256': 'P-256 public key as SPKI' } as const;
+
+const ENCODINGS = { utf8: 'well-formed text', base64: 'padded base64', hex: 'hex' } as const;
+
+const NOT_UTF_8 = 'The secret is not UTF-8 text; it may be UTF-16. Save it as UTF-8.';
+
+function decode(bytes: Uint8Array): string {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    throw new UserError(NOT_UTF_8);
+  }
+}
