@@ -9,6 +9,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { printable } from '../base/printable.ts';
 import { asJsonLine } from '../records/report.ts';
+import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { findHeldSequences } from './held-sequences.ts';
@@ -47,7 +48,7 @@ export interface DiscardDeps {
    * would leave the event parked in history, from where a redrive could still send it.
    */
   readonly record?: (deadLetter: DeadLetter) => Promise<void>;
-  readonly onDiscarded: (deadLetter: DeadLetter) => void;
+  readonly onDiscarded: (deadLetter: DeadLetter, total: number) => void;
 }
 
 /**
@@ -70,15 +71,14 @@ export async function discardDeadLetters(
   if (between(clock.now(), end) < 0) {
     throw new UserError('Confirmation timed out. Nothing was deleted; run the command again.');
   }
-  for (const [discarded, deadLetter] of chosen.entries()) {
-    if (interruption.aborted) break;
+  for await (const [discarded, deadLetter] of inTurn(chosen.entries(), { interruption })) {
     const done = `${discarded} of ${chosen.length} discarded`;
     if (between(clock.now(), end) < 0) {
       throw new UserError(`The visibility timeout ran out. Run the command again for the rest. ${done}`);
     }
     await record?.(deadLetter);
     await remove(held, deadLetter, done);
-    onDiscarded(deadLetter);
+    onDiscarded(deadLetter, chosen.length);
   }
   return chosen;
 }
@@ -140,7 +140,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const { hold, ...services } = await openDlq(options, context, 'write');
   const record = (deadLetter: DeadLetter): Promise<void> => recordDiscard(services, deadLetter, { by, reason });
   let discarded = 0;
-  const onDiscarded = (deadLetter: DeadLetter): void => {
+  const report = (deadLetter: DeadLetter): void => {
     discarded += 1;
     terminal.print(
       options.json === true
@@ -150,9 +150,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   };
   const ask = async (deadLetters: readonly DeadLetter[]): Promise<void> => {
     if (options.possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
-    for (const deadLetter of deadLetters.slice(0, SHOWN_BEFORE_DISCARD)) terminal.note(deadLetterAsLine(deadLetter));
-    if (deadLetters.length > SHOWN_BEFORE_DISCARD)
-      terminal.note(`… and ${deadLetters.length - SHOWN_BEFORE_DISCARD} more`);
+    preview(terminal, deadLetters, deadLetterAsLine);
     if (name === 'events') {
       for (const warning of (await findHeldSequences(services, deadLetters)).values())
         terminal.note(`Warning: ${warning}`);
@@ -160,17 +158,23 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };
-  const { chosen, missed } = await hold(CONFIRM_VISIBILITY_TIMEOUT, async (held, interruption) => ({
-    chosen: await discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options),
-    missed: held.missed(),
-  }));
-  if (chosen.length === 0 && missed === 0) {
-    await pointToWaiting(services, options, terminal);
-    explainNoMatch(services.deployment, options);
-  }
-  terminal.note(
-    `${discarded} discarded${discarded < chosen.length ? '. Interrupted: run the command again to continue.' : ''}`,
-  );
+  let chosen: readonly DeadLetter[] = [];
+  let missed = 0;
+  const result = await runBulk(context, { summary: () => `${discarded} discarded` }, async ({ advance }) => {
+    const onDiscarded = (deadLetter: DeadLetter, total: number): void => {
+      report(deadLetter);
+      advance(total);
+    };
+    await hold(CONFIRM_VISIBILITY_TIMEOUT, async (held, interruption) => {
+      chosen = await discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options);
+      missed = held.missed();
+    });
+    if (chosen.length === 0 && missed === 0) {
+      await pointToWaiting(services, options, terminal);
+      explainNoMatch(services.deployment, options);
+    }
+    return discarded === chosen.length ? 'finished' : 'interrupted';
+  });
   if (name === 'events' && discarded > 0) {
     terminal.note('Inbox rows are unchanged. If the provider resends a discarded event, it is retried.');
     if (chosen.some((deadLetter) => deadLetter.kind === 'event' && deadLetter.envelope.itemIndex === 'all')) {
@@ -178,8 +182,5 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     }
   }
   if (missed > 0) terminal.note(describeMissed(missed));
-  return discarded === chosen.length && missed === 0 ? EXIT.done : EXIT.unexpected;
+  return result === 'finished' && missed === 0 ? EXIT.done : EXIT.unexpected;
 }
-
-/** How many messages to preview: about one screen. */
-const SHOWN_BEFORE_DISCARD = 20;

@@ -1,9 +1,9 @@
 import { printable } from '../base/printable.ts';
 import { asJsonLine } from '../records/report.ts';
+import { runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
-import { createPace } from '../toolkit/pace.ts';
 import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
@@ -13,8 +13,6 @@ import { type ChoiceOptions, explainNoMatch, requireChoice } from './select-mess
 import { pointToWaiting } from './waiting-hint.ts';
 
 export type RedriveOptions = ChoiceOptions & RedriveSelection;
-
-const PROGRESS_EVERY = 100;
 
 const SUMMARIES: Readonly<Record<RedriveOutcome['kind'], string>> = {
   redriven: 'redriven',
@@ -49,7 +47,7 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
 
   const counts = new Map<RedriveOutcome['kind'], number>([['redriven', 0]]);
   let done = 0;
-  const onOutcome = (deadLetter: DeadLetter, outcome: RedriveOutcome): void => {
+  const report = (deadLetter: DeadLetter, outcome: RedriveOutcome): void => {
     counts.set(outcome.kind, (counts.get(outcome.kind) ?? 0) + 1);
     if (options.json === true) {
       const name =
@@ -59,23 +57,28 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
       terminal.print(asJsonLine({ name, messageId: deadLetter.message.messageId, ...outcome }));
     } else terminal.print(printable(`${nameOf(deadLetter)}  ${describeOutcome(outcome)}`));
     done += 1;
-    if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of about ${Math.max(depth, done)}`);
   };
-  const pace = options.rate === undefined ? undefined : createPace(context.clock, options.rate);
+  const summary = (): string => [...counts].map(([kind, count]) => `${count} ${SUMMARIES[kind]}`).join(', ');
   let missed = 0;
-  const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
-    await redriveDeadLetters({ ...services, queue, window, pace, interruption, onOutcome }, held, options);
-    // Once the event of `--id` is redriven, a missed message of it is only a duplicate.
-    if (options.id === undefined) missed = held.missed();
-    return interruption.aborted;
+  const result = await runBulk(context, { rate: options.rate, summary }, async ({ advance, pace }) => {
+    const onOutcome = (deadLetter: DeadLetter, outcome: RedriveOutcome): void => {
+      report(deadLetter, outcome);
+      advance(`about ${Math.max(depth, done)}`);
+    };
+    const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
+      await redriveDeadLetters({ ...services, queue, window, pace, interruption, onOutcome }, held, options);
+      // Once the event of `--id` is redriven, a missed message of it is only a duplicate.
+      if (options.id === undefined) missed = held.missed();
+      return interruption.aborted;
+    });
+    if (wasInterrupted) return 'interrupted';
+    if (done === 0 && missed === 0) {
+      await pointToWaiting({ ...services, deployment }, options, terminal);
+      explainNoMatch(deployment, options);
+    }
+    return 'finished';
   });
 
-  if (done === 0 && missed === 0 && !wasInterrupted) {
-    await pointToWaiting({ ...services, deployment }, options, terminal);
-    explainNoMatch(deployment, options);
-  }
-  const summary = [...counts].map(([kind, count]) => `${count} ${SUMMARIES[kind]}`).join(', ');
-  terminal.note(wasInterrupted ? `${summary}. Interrupted: run the command again to continue.` : summary);
   if (missed > 0) terminal.note(describeMissed(missed));
-  return counts.size === 1 && missed === 0 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
+  return counts.size === 1 && missed === 0 && result === 'finished' ? EXIT.done : EXIT.unexpected;
 }

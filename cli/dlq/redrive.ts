@@ -22,6 +22,7 @@ import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import type { OperatorQueue, OutgoingMessage } from '../aws/operator-queue.ts';
 import { printable } from '../base/printable.ts';
 import { markQueued } from '../records/update-record.ts';
+import { inTurn, type Pacing } from '../toolkit/bulk.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
@@ -56,16 +57,13 @@ export interface RedriveSelection extends DlqChoice, RedriveOverrides {
   readonly rate?: number;
 }
 
-export interface RedriveDeps {
+export interface RedriveDeps extends Pacing {
   readonly inbox: Pick<OperatorInbox, 'read'>;
   readonly history?: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
-  /** Waits until `rate` allows another message. */
-  readonly pace?: (() => Promise<void>) | undefined;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
   readonly window: DedupWindow | undefined;
   readonly queue: Pick<OperatorQueue, 'send'>;
-  readonly interruption: AbortSignal;
   /** Called once for each selected message. */
   readonly onOutcome: (deadLetter: DeadLetter, outcome: RedriveOutcome) => void;
 }
@@ -105,22 +103,24 @@ export async function redriveDeadLetters(
     return outcome;
   }
 
-  for await (const deadLetters of selectedBatches(held, options, deps.interruption)) {
-    // Redrive each received batch concurrently, but never start more messages than `max` still allows.
-    let rest = deadLetters;
-    while (rest.length > 0 && sent < max) {
-      const now = rest.slice(0, Math.min(atOnce, max - sent));
-      rest = rest.slice(now.length);
-      if (deps.pace !== undefined) {
-        for (const _ of now) await deps.pace();
-        if (deps.interruption.aborted) return;
+  /** Splits each received batch into groups that run concurrently. No group is larger than `max` still allows. */
+  async function* groups(): AsyncIterable<readonly DeadLetter[]> {
+    for await (const deadLetters of selectedBatches(held, options, deps.interruption)) {
+      let rest = deadLetters;
+      while (rest.length > 0 && sent < max) {
+        const group = rest.slice(0, Math.min(atOnce, max - sent));
+        rest = rest.slice(group.length);
+        yield group;
       }
-      const results = await Promise.allSettled(
-        now.map(async (deadLetter) => deps.onOutcome(deadLetter, await redrive(deadLetter))),
-      );
-      for (const outcome of results) if (outcome.status === 'rejected') throw outcome.reason;
+      if (sent >= max) return;
     }
-    if (sent >= max) return;
+  }
+
+  for await (const group of inTurn(groups(), deps, ({ length }) => length)) {
+    const results = await Promise.allSettled(
+      group.map(async (deadLetter) => deps.onOutcome(deadLetter, await redrive(deadLetter))),
+    );
+    for (const outcome of results) if (outcome.status === 'rejected') throw outcome.reason;
   }
 }
 

@@ -13,11 +13,21 @@ import type { EpochMs } from '../../lambda/core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../../lambda/history/backfill-attribute.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { splitKey } from '../records/event-summary.ts';
+import { type RecordedEvent, splitKey } from '../records/event-summary.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
+import type { Candidate, Skip } from './bulk.ts';
 
-export type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
+type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
+
+const SKIPS: Readonly<Record<BackfillVerdict, Skip | undefined>> = {
+  eligible: undefined,
+  'no-handler': { why: 'the deployment has no handler for their type', isExpected: true },
+  'no-payload': { why: 'no payload is stored', isExpected: true },
+  'too-old': {
+    why: 'older than the dedup window. Decide for each one with oncehook events replay, which repeats its writes if it was ever applied',
+  },
+};
 
 /** The type prefix of the test events that `oncehook doctor` sends. They must not reach a wildcard handler. */
 const PROBE_PREFIX = 'oncehook.doctor';
@@ -31,12 +41,13 @@ export async function* planBackfill(
   services: HistoryServices,
   filter: EventFilter,
   window: DedupWindow,
-): AsyncIterable<{ readonly record: HistoryRecord; readonly verdict: BackfillVerdict }> {
+): AsyncIterable<Candidate<RecordedEvent>> {
   const sources = await deployedSources(services.deployment);
   for await (const { events } of searchHistory(services, { ...filter, status: 'ignored', oldestFirst: true })) {
-    for (const { record } of events) {
+    for (const event of events) {
+      const { record } = event;
       if (record.types[0].startsWith(PROBE_PREFIX)) continue;
-      yield { record, verdict: verdictOf(record, sources, window, services.clock.now()) };
+      yield { event, skip: SKIPS[verdictOf(record, sources, window, services.clock.now())] };
     }
   }
 }

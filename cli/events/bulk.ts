@@ -1,18 +1,14 @@
-/** The preview and progress that the commands which act on many events share. */
+/** Selects, previews and acts on many events, and prints a line for each. */
 import { epochMs } from '../../lambda/core/time.ts';
 import { printable } from '../base/printable.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../records/event-summary.ts';
 import { asJsonLine, countOf, nameOf, summaryAsLine } from '../records/report.ts';
 import type { EventFilter } from '../records/search-history.ts';
+import { inTurn, PREVIEWED, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
 import type { ActionResult } from './resolve-parked.ts';
-
-/** How many events to preview: about one screen. */
-export const PREVIEWED = 20;
-
-const PROGRESS_EVERY = 100;
 
 /** Why a command leaves out an event. */
 export interface Skip {
@@ -47,13 +43,19 @@ export function selectionOf<Event extends KnownEvent>(
   };
 }
 
+/** The result of acting on one event. Without a message, the event's line shows the plan's `kind`. */
+export type EventResult = Pick<ActionResult, 'key' | 'ok'> & { readonly message?: string };
+
 export interface BulkPlan<Event extends KnownEvent> {
   /** The first word of the confirmation, such as `Retry`. */
   readonly verb: string;
   /** What happens to each event, such as `queued`. */
   readonly kind: string;
   readonly selection: Selection<Event>;
-  readonly act: (event: Event) => Promise<ActionResult>;
+  /** Returns `undefined` to pass over an event without printing a line. */
+  readonly act: (event: Event) => Promise<EventResult | undefined>;
+  /** A warning that counts the eligible events to which it applies, including those beyond `--limit`. */
+  readonly warning?: { readonly appliesTo: (event: Event) => boolean; readonly describe: (count: number) => string };
   /** What the operator must know before confirming. */
   readonly consequences?: readonly string[];
   /** Describes the previewed events that were no longer selected when their turn came. */
@@ -62,12 +64,14 @@ export interface BulkPlan<Event extends KnownEvent> {
 
 export interface BulkOptions extends TargetOptions {
   readonly limit?: number;
+  /** The most events per second. @default no limit */
+  readonly rate?: number;
   readonly yes?: true;
 }
 
 /** Previews the selected events, asks for confirmation and acts on them. */
 export async function previewAndRun<Event extends KnownEvent>(
-  { verb, kind, selection, act, consequences = [], missed }: BulkPlan<Event>,
+  { verb, kind, selection, act, warning, consequences = [], missed }: BulkPlan<Event>,
   options: BulkOptions,
   context: Context,
 ): Promise<ExitCode> {
@@ -75,66 +79,66 @@ export async function previewAndRun<Event extends KnownEvent>(
   const { limit = Number.POSITIVE_INFINITY } = options;
   const skipped = new Map<string, number>();
   let isComplete = true;
+  const first: Event[] = [];
   let eligible = 0;
+  let warned = 0;
   for await (const { event, skip } of selection()) {
     if (skip !== undefined) {
       skipped.set(skip.why, (skipped.get(skip.why) ?? 0) + 1);
       isComplete &&= skip.isExpected === true;
-    } else if (++eligible <= Math.min(limit, PREVIEWED)) terminal.note(summaryAsLine(summaryOf(event)));
+      continue;
+    }
+    if (++eligible <= Math.min(limit, PREVIEWED)) first.push(event);
+    if (warning?.appliesTo(event) === true) warned += 1;
   }
   const total = Math.min(eligible, limit);
-  if (total > PREVIEWED) terminal.note(`… and ${total - PREVIEWED} more`);
+  preview(terminal, first, previewLine, total);
+  if (warning !== undefined && warned > 0) terminal.note(`Warning: ${warning.describe(warned)}`);
   for (const [why, count] of skipped) terminal.note(`Skipping ${countOf(count)}: ${why}`);
   terminal.note(`${countOf(total)} to ${verb.toLowerCase()}.`);
   if (total === 0) return isComplete ? EXIT.done : EXIT.unexpected;
   for (const line of consequences) terminal.note(`- ${line}`);
   await confirm(terminal, `${verb} ${countOf(total)}?`, options.yes === true);
 
-  const { code, done } = await runBulk(context, options, kind, total, selection(), async ({ event, skip }) =>
-    skip === undefined ? act(event) : undefined,
-  );
+  const { code, done } = await actOnEvents({ kind, act, total }, selection(), options, context);
   if (code !== EXIT.done) return code;
   if (done < total) terminal.note(`${missed.why}: ${countOf(total - done)}.`);
   return isComplete && (done === total || missed.isExpected === true) ? EXIT.done : EXIT.unexpected;
 }
 
-/** The result of acting on one item. Without a message, the item's line shows what happened to it. */
-export type BulkResult = Pick<ActionResult, 'key' | 'ok'> & { readonly message?: string };
+export const previewLine = (event: KnownEvent): string => summaryAsLine(summaryOf(event));
 
-/**
- * Acts on at most `total` items, in order, reporting progress. Ctrl-C stops it between two items.
- *
- * @param act Returns `undefined` to pass over an item without reporting it.
- */
-export function runBulk<Item>(
-  { terminal, untilInterrupted }: Context,
-  { json }: TargetOptions,
-  kind: string,
-  total: number,
-  items: AsyncIterable<Item> | Iterable<Item>,
-  act: (item: Item) => Promise<BulkResult | undefined>,
+/** Acts on the candidates that are not skipped, in order, until it has succeeded for `total` of them. */
+export async function actOnEvents<Event extends KnownEvent>(
+  { kind, act, total }: Pick<BulkPlan<Event>, 'kind' | 'act'> & { readonly total: number },
+  candidates: ReturnType<Selection<Event>>,
+  { json, rate }: BulkOptions,
+  context: Context,
 ): Promise<{ readonly code: ExitCode; readonly done: number }> {
-  return untilInterrupted(async (interruption) => {
-    let code: ExitCode = EXIT.done;
-    let done = 0;
-    try {
-      for await (const item of items) {
-        if (done === total) break;
-        if (interruption.aborted) {
-          terminal.note('Interrupted. Run the command again to continue.');
-          return { code: EXIT.unexpected, done };
-        }
-        const result = await act(item);
-        if (result === undefined) continue;
-        const { key, ok, message } = result;
-        const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
-        terminal.print(json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
-        if (!ok) code = EXIT.unexpected;
-        else if (++done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${total}`);
-      }
-      return { code, done };
-    } finally {
-      terminal.note(`${countOf(done)} ${kind}.`);
+  let done = 0;
+  let hasSkipped = false;
+  let isExhausted = false;
+  async function* remaining(): AsyncIterable<Candidate<Event>> {
+    for await (const candidate of candidates) {
+      if (done === total) break;
+      yield candidate;
     }
+    isExhausted = true;
+  }
+
+  const result = await runBulk(context, { rate, summary: () => `${countOf(done)} ${kind}.` }, async (run) => {
+    for await (const { event, skip } of inTurn(remaining(), run, (each) => (each.skip === undefined ? 1 : 0))) {
+      const acted = skip === undefined ? await act(event) : undefined;
+      if (acted === undefined) continue;
+      const { key, ok, message } = acted;
+      const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
+      context.terminal.print(json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
+      if (ok) {
+        done += 1;
+        run.advance(total);
+      } else hasSkipped = true;
+    }
+    return isExhausted ? 'finished' : 'interrupted';
   });
+  return { code: result === 'finished' && !hasSkipped ? EXIT.done : EXIT.unexpected, done };
 }

@@ -59,6 +59,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .summary('process ignored events that now have a handler')
     .description('Queues events that were ignored because they had no handler, oldest first.')
     .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LIMIT))
+    .option('--rate <n>', 'maximum events to queue per second (default: no limit)', wholeNumber(1, 10_000))
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', BACKFILL_HELP)
     .action(async (options: BackfillOptions) => end(await backfill(options, context)));

@@ -12,7 +12,6 @@
  *   next receives the event's original queue message.
  */
 import { withExpiry } from '../../lambda/core/history/history-record.ts';
-import type { Clock } from '../../lambda/core/ports.ts';
 import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -20,7 +19,6 @@ import { requireControl } from '../pause/require-control.ts';
 import { type EventServices, type HistoryServices, requireHistory } from '../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../records/event-summary.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
-import { createPace } from '../toolkit/pace.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import { obstacleOf } from './select-waiting.ts';
 
@@ -38,14 +36,13 @@ export async function openControl(services: EventServices, command: 'retry' | 'p
   return requireHistory(services);
 }
 
-/** @param rate The most messages to send per second. */
-export function createRetry({ deployment }: HistoryServices, clock: Clock, rate: number): WaitingAction {
-  const pace = createPace(clock, rate);
+/** @param pace Waits before each message, for a caller whose loop does not limit the rate. */
+export function createRetry({ deployment }: HistoryServices, pace?: () => Promise<void>): WaitingAction {
   return async (event) => {
     const { key } = summaryOf(event);
     const obstacle = obstacleOf(event);
     if (obstacle !== undefined) return skipped(key, obstacle);
-    await pace();
+    await pace?.();
     const queue = await deployment.queue('events');
     await queue.send({ body: encodeRetryMessage(key), attributes: {}, fifo: undefined, tenant: splitKey(key).source });
     return { key, ok: true, message: 'queued for an extra attempt' };

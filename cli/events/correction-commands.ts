@@ -25,7 +25,7 @@ import { type AuditInfo, confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { deployedSources, NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
 import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
-import { createPace, DEFAULT_RATE } from '../toolkit/pace.ts';
+import { DEFAULT_RATE } from '../toolkit/pace.ts';
 import { type BulkOptions, type BulkPlan, previewAndRun, selectionOf } from './bulk.ts';
 import {
   type FilterOptions,
@@ -149,20 +149,15 @@ async function run(
   options: CorrectionOptions,
   context: Context,
 ): Promise<ExitCode> {
-  const { terminal, clock } = context;
+  const { terminal } = context;
   const unrecorded = [...(sources?.values() ?? [])].filter(
     ({ name, history }) => history === false && name === (options.source ?? name),
   );
   for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
   if (isStopped(await (await deployment.worker()).state()))
     terminal.note('The worker is paused, so the events will run after: oncehook resume');
-  const pace = createPace(clock, options.rate);
-  const act = async (event: RecordedEvent) => {
-    await pace();
-    return plan.act(event);
-  };
   const missed = { why: 'No longer selected', isExpected: true } as const;
-  const code = await previewAndRun({ ...plan, kind: 'queued', act, missed }, options, context);
+  const code = await previewAndRun({ ...plan, kind: 'queued', missed }, options, context);
   return unrecorded.length === 0 ? code : EXIT.unexpected;
 }
 

@@ -44,13 +44,13 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .description('Queues one extra attempt for each event that is waiting for a retry, oldest first.')
     .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE)
     .addHelpText('after', RETRY_HELP)
-    .action(async (first: Argument, second: Argument, options: WaitingOptions & { readonly rate: number }) => {
+    .action(async (first: Argument, second: Argument, options: WaitingOptions) => {
       const name = eventNameOf(first, second);
       const services = await open('retry', name, options, context);
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note('The worker is paused, so the attempts will run after: oncehook resume');
       const selection = await select(services, name, options);
-      const act = createRetry(services, context.clock, options.rate);
+      const act = createRetry(services);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
       end(await previewAndRun({ verb: 'Retry', kind: 'queued', selection, act, missed }, options, context));
     });

@@ -1,38 +1,27 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { EventName } from '../records/event-arguments.ts';
 import { type HistoryServices, openEventServices, requireHistory } from '../records/event-services.ts';
-import { splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
 import { isOrdered } from '../records/is-ordered.ts';
-import { countOf, summaryAsLine } from '../records/report.ts';
+import { countOf } from '../records/report.ts';
 import { type AuditOptions, auditInfoOf } from '../toolkit/audit-options.ts';
+import { preview } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
-import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
-import { PREVIEWED, runBulk } from './bulk.ts';
+import { backfillEvent, planBackfill } from './backfill.ts';
+import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLine, selectionOf } from './bulk.ts';
 import { eraseEvent, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
 
-export interface BackfillOptions extends FilterOptions {
-  readonly limit?: number;
-  readonly yes?: true;
-}
+export type BackfillOptions = FilterOptions & BulkOptions;
 
 export interface EraseOptions extends FilterOptions, AuditOptions {
   readonly wholeBatch?: true;
 }
-
-const SKIPPED: readonly (readonly [BackfillVerdict, string])[] = [
-  ['no-handler', 'the deployment has no handler for their type'],
-  ['no-payload', 'no payload is stored'],
-  [
-    'too-old',
-    'older than the dedup window. Decide for each one with oncehook events replay, which repeats its writes if it was ever applied',
-  ],
-];
 
 export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
@@ -43,35 +32,21 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
     terminal,
     'only the window at the time of receipt is checked',
   );
-  const plan = () => planBackfill(services, filter, window ?? 'forever');
-
-  const counts: Record<BackfillVerdict, number> = { eligible: 0, 'no-handler': 0, 'too-old': 0, 'no-payload': 0 };
   const sources = await deployedSources(services.deployment);
-  let ordered = 0;
-  for await (const { record, verdict } of plan()) {
-    counts[verdict] += 1;
-    if (verdict === 'eligible' && isOrdered(sources, splitKey(record.key).source, record.types)) ordered += 1;
-  }
-  if (ordered > 0) {
-    terminal.note(
-      `Warning: order applies to ${countOf(ordered)}, which newer events of ANY type for the same resource will supersede. ` +
+  const plan: BulkPlan<RecordedEvent> = {
+    verb: 'Backfill',
+    kind: 'queued',
+    selection: selectionOf(filter, (each) => planBackfill(services, each, window ?? 'forever')),
+    act: async ({ record }) => ((await backfillEvent(services, record)) ? { key: record.key, ok: true } : undefined),
+    warning: {
+      appliesTo: ({ record }) => isOrdered(sources, splitKey(record.key).source, record.types),
+      describe: (count) =>
+        `order applies to ${countOf(count)}, which newer events of ANY type for the same resource will supersede. ` +
         'If the new handler writes other fields, first give its order.resource a prefix of its own.',
-    );
-  }
-  for (const [verdict, why] of SKIPPED)
-    if (counts[verdict] > 0) terminal.note(`Skipping ${countOf(counts[verdict])}: ${why}`);
-  const total = Math.min(counts.eligible, options.limit ?? counts.eligible);
-  const done = counts['too-old'] === 0 ? EXIT.done : EXIT.unexpected;
-  terminal.note(`${countOf(total)} to backfill.`);
-  if (total === 0) return done;
-  await confirm(terminal, `Queue ${countOf(total)}, oldest first?`, options.yes === true);
-
-  // Call `plan()` again instead of storing the previewed events. That keeps memory constant, and rechecks each event
-  // after the wait for confirmation.
-  const { code } = await runBulk(context, options, 'queued', total, plan(), async ({ record, verdict }) =>
-    verdict === 'eligible' && (await backfillEvent(services, record)) ? { key: record.key, ok: true } : undefined,
-  );
-  return code === EXIT.done ? done : code;
+    },
+    missed: { why: 'No longer eligible', isExpected: true },
+  };
+  return previewAndRun(plan, options, context);
 }
 
 export async function erase(name: EventName | undefined, options: EraseOptions, context: Context): Promise<ExitCode> {
@@ -101,7 +76,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   terminal.note('Erasure cannot reach:');
   for (const location of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${location}`);
   if (events.length === 0) return EXIT.done;
-  for (const event of events.slice(0, PREVIEWED)) terminal.note(summaryAsLine(summaryOf(event)));
+  preview(terminal, events, previewLine);
   const unfinished = events.filter((event) => ['queued', 'failed', 'parked'].includes(statusOf(event))).length;
   if (unfinished > 0) {
     terminal.note(
@@ -113,10 +88,12 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
     `Permanently erase the payload, errors, responses, effects and tags of ${countOf(events.length)}?`,
     options.yes === true,
   );
-  const { code } = await runBulk(context, options, 'erased', events.length, events, async (event) => {
+  const act = async (event: KnownEvent) => {
     await eraseEvent(services, event, decision);
     return { key: summaryOf(event).key, ok: true };
-  });
+  };
+  const candidates = events.map((event) => ({ event, skip: undefined }));
+  const { code } = await actOnEvents({ kind: 'erased', act, total: events.length }, candidates, options, context);
   return code;
 }
 

@@ -4,6 +4,7 @@ import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { runBulk } from '../toolkit/bulk.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { type RedrivenRow, redriveAll, redriveOne } from './redrive.ts';
@@ -121,30 +122,20 @@ async function redrive(options: RedriveOptions, context: Context): Promise<ExitC
     throw new UserError('Pass either --id OUTBOX-ID or --all.');
   }
   const outbox = await (await openTarget(options, context)).outbox();
+  if (id === undefined) terminal.note(describeScan('outbox', await outbox.size()));
   let due = 0;
   let left = 0;
-  let wasInterrupted = false;
-  const report = (row: RedrivenRow): void => {
-    if (row.ending === 'due') due += 1;
-    else left += 1;
-    terminal.print(options.json === true ? JSON.stringify({ kind: 'redriven', ...row }) : describe(row));
-  };
-  if (id !== undefined) report(await redriveOne(outbox, id));
-  else {
-    terminal.note(describeScan('outbox', await outbox.size()));
-    await context.untilInterrupted(async (interruption) => {
-      for await (const row of redriveAll(outbox, interruption)) report(row);
-      wasInterrupted = interruption.aborted;
-    });
-  }
-  terminal.note(
-    [
-      `${due} rescheduled`,
-      ...(left === 0 ? [] : [`${left} skipped`]),
-      ...(wasInterrupted ? ['interrupted; run the command again to continue'] : []),
-    ].join(', '),
-  );
-  return left === 0 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
+  const summary = (): string => `${due} rescheduled${left === 0 ? '' : `, ${left} skipped`}`;
+  const result = await runBulk(context, { summary }, async ({ interruption, advance }) => {
+    for await (const row of id === undefined ? redriveAll(outbox, interruption) : [await redriveOne(outbox, id)]) {
+      if (row.ending === 'due') due += 1;
+      else left += 1;
+      terminal.print(options.json === true ? JSON.stringify({ kind: 'redriven', ...row }) : describe(row));
+      advance();
+    }
+    return id === undefined && interruption.aborted ? 'interrupted' : 'finished';
+  });
+  return left === 0 && result === 'finished' ? EXIT.done : EXIT.unexpected;
 }
 
 const OUTCOME_TEXTS: Readonly<Record<RedrivenRow['ending'], string>> = {

@@ -8,6 +8,7 @@ import type { OutboxRow } from '../../lambda/core/outbox/outbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
 import { pastedIdAdvice } from '../base/pasted-text.ts';
+import { inTurn } from '../toolkit/bulk.ts';
 
 /** The outcome of redriving one stuck row. */
 export interface RedrivenRow {
@@ -30,13 +31,14 @@ export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<Re
 
 /** Reschedules every stuck row as the scan finds it. An interruption stops it between rows. */
 export async function* redriveAll(outbox: OperatorOutbox, interruption: AbortSignal): AsyncIterable<RedrivenRow> {
-  for await (const page of outbox.scan()) {
-    for (const row of page) {
-      if (interruption.aborted) return;
-      const isStuck = row.kind === 'pending' ? row.message.state === 'stuck' : row.isStuck;
-      if (isStuck) yield await makeDue(outbox, row);
-    }
+  for await (const row of inTurn(scanRows(outbox), { interruption })) {
+    const isStuck = row.kind === 'pending' ? row.message.state === 'stuck' : row.isStuck;
+    if (isStuck) yield await makeDue(outbox, row);
   }
+}
+
+async function* scanRows(outbox: OperatorOutbox): AsyncIterable<OutboxRow> {
+  for await (const page of outbox.scan()) yield* page;
 }
 
 async function makeDue(outbox: OperatorOutbox, row: OutboxRow): Promise<RedrivenRow> {

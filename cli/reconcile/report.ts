@@ -29,14 +29,14 @@ export function reconciledAsText(
   return [
     `${source}, last ${lengthOf(period)}: ${[`${number(sent)} sent`, ...parts].join(', ')}${gaps.length > 0 ? ' (incomplete)' : ''}`,
     `${toIso(period.from)} to ${toIso(period.to)}, listed by ${printable(sender)}`,
-    ...unapplied.slice(0, MAX_LINES).map(asLine),
+    ...unapplied.slice(0, MAX_LINES).map(unappliedAsLine),
     ...[...ignored].map(([type, count]) => printable(`ignored      ${number(count)} of type ${type}: no handler`)),
     ...(left > 0 ? [`and ${number(left)} more; use --json to list all`] : []),
     ...gaps.map((gap) => printable(`gap          ${gap}`)),
   ];
 }
 
-const asLine = ({ eventId, type, sentAt, outcome }: Unapplied): string =>
+export const unappliedAsLine = ({ eventId, type, sentAt, outcome }: Unapplied): string =>
   printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${outcome.why}`);
 
 /** The `--json` output: one object per unapplied event, one per type without a handler, and a summary. */

@@ -12,8 +12,10 @@ import type { Unapplied } from '../../lambda/reconcile/reconcile.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { ResendLog } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
+import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import type { Context } from '../toolkit/context.ts';
+import { unappliedAsLine } from './report.ts';
 
 export interface ResendDeps {
   readonly source: Pick<Source, 'name'>;
@@ -33,7 +35,8 @@ export const selectForResend = (unapplied: readonly Unapplied[], includeUnconfir
     .toSorted((a, b) => a.sentAt - b.sentAt);
 
 /**
- * Confirms, then resends each event. An event that the provider rejects is reported and skipped.
+ * Previews the events, asks for confirmation and resends each one. An event that the provider rejects is reported and
+ * skipped.
  *
  * @throws UserError when the operator declines, or the API key may not resend.
  */
@@ -41,10 +44,11 @@ export async function resend(
   deps: ResendDeps,
   events: readonly Unapplied[],
   isConfirmed: boolean,
-  context: Pick<Context, 'terminal' | 'untilInterrupted' | 'openResendLog'>,
+  context: Pick<Context, 'terminal' | 'clock' | 'untilInterrupted' | 'openResendLog'>,
 ): Promise<void> {
   const { terminal } = context;
   const { title } = deps.api;
+  preview(terminal, events, unappliedAsLine);
   const unconfirmed = events.filter(({ outcome }) => outcome.is === 'unconfirmed').length;
   if (unconfirmed > 0)
     terminal.note(`warning: ${plural(unconfirmed, 'unconfirmed event')} may be applied a second time.`);
@@ -52,35 +56,34 @@ export async function resend(
   const log = context.openResendLog();
   let sent = 0;
   let done = 0;
-  await context.untilInterrupted(async (interruption) => {
-    for await (const [event, result] of resendEach(deps, events, log)) {
-      done += 1;
+  const summary = (): string => {
+    const next = done < events.length ? '' : ' Reconcile again in a minute.';
+    return `${title} resent ${sent} of ${plural(events.length, 'event')}.${next}`;
+  };
+  await runBulk(context, { summary }, async (run) => {
+    for await (const { event, key, listed } of inTurn(withRows(deps, events), run)) {
+      const result = hasArrived(listed) ? 'skipped, it has arrived' : await resendOnce(deps, event, key, log);
       if (result === 'sent') sent += 1;
       else terminal.note(printable(`${shellWord(event.eventId)}: ${result}`));
-      if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${events.length}`);
-      if (interruption.aborted) return;
+      done += 1;
+      run.advance(events.length);
     }
+    return done < events.length ? 'interrupted' : 'finished';
   });
-  const next =
-    done < events.length ? 'Interrupted; run the command again to continue.' : 'Reconcile again in a minute.';
-  terminal.note(`${title} resent ${sent} of ${plural(events.length, 'event')}. ${next}`);
 }
 
-const PROGRESS_EVERY = 100;
-
-/** Resends the events one at a time. Yields each event with `sent`, or with the reason that it was not resent. */
-async function* resendEach(
+/** Yields each event with its inbox row, which is read shortly before the event's turn. */
+async function* withRows(
   deps: ResendDeps,
   events: readonly Unapplied[],
-  log: ResendLog,
-): AsyncIterable<readonly [event: Unapplied, result: string]> {
+): AsyncIterable<{ readonly event: Unapplied; readonly key: string; readonly listed: ListedRow | undefined }> {
   const inbox = await deps.deployment.inbox();
   for (let n = 0; n < events.length; n += MAX_KEYS_AT_ONCE) {
     const batch = events.slice(n, n + MAX_KEYS_AT_ONCE);
     const rows = await inbox.readMany(batch.map(({ eventId }) => inboxKey(deps.source.name, eventId)));
     for (const event of batch) {
       const key = inboxKey(deps.source.name, event.eventId);
-      yield [event, hasArrived(rows.get(key)) ? 'skipped, it has arrived' : await resendOnce(deps, event, key, log)];
+      yield { event, key, listed: rows.get(key) };
     }
   }
 }
@@ -88,6 +91,7 @@ async function* resendEach(
 const hasArrived = (listed: ListedRow | undefined): boolean =>
   listed !== undefined && !(listed.kind === 'row' && listed.record.row.status === 'cleared');
 
+/** @returns `sent`, or the reason that the event was not resent. */
 async function resendOnce(
   { api, client, deployment }: ResendDeps,
   event: Unapplied,

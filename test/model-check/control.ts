@@ -6,6 +6,7 @@
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
 import { createPark, createRetry, type WaitingAction } from '../../cli/events/control-waiting.ts';
 import type { HistoryServices } from '../../cli/records/event-services.ts';
+import { createPace } from '../../cli/toolkit/pace.ts';
 import { createDeadLetters } from '../../lambda/adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../../lambda/adapters/sqs/message-visibility.ts';
 import { newRecord } from '../../lambda/core/history/history-record.ts';
@@ -111,7 +112,7 @@ export function waitingEvent(type: string) {
     body,
     deliver,
     work,
-    retry: command('retry', (services, { clock }) => createRetry(services, clock, 1)),
+    retry: command('retry', (services, { clock }) => createRetry(services, createPace(clock, 1))),
     park: command('park', (services) => createPark(services, { by: 'ops', reason: 'poison' })),
     /** Returns a scenario's setup: the failed delivery, followed by the given roles. */
     after: (...roles: readonly Role[]): Partial<Scenario> => ({ cue, before: [deliver, ...roles] }),

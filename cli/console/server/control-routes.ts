@@ -10,7 +10,7 @@ import { type EventServices, openEventServices } from '../../records/event-servi
 import { splitKey, summaryOf } from '../../records/event-summary.ts';
 import { findEvent } from '../../records/show-event.ts';
 import { requireAuditInfo } from '../../toolkit/confirm.ts';
-import { DEFAULT_RATE } from '../../toolkit/pace.ts';
+import { createPace, DEFAULT_RATE } from '../../toolkit/pace.ts';
 import { PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
 
 /** The most events that one request can select, so that retrying them takes under a minute. The CLI has no limit. */
@@ -37,7 +37,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   app.post('/retry', async (c) => {
     const { keys } = await parseBody(RETRY, c.req);
     const services = await open('retry');
-    return c.json(await actOnEach(services, keys, createRetry(services, clock, DEFAULT_RATE)));
+    return c.json(await actOnEach(services, keys, createRetry(services, createPace(clock, DEFAULT_RATE))));
   });
   app.post('/park', async (c) => {
     const { keys, ...decision } = await parseBody(PARK, c.req);

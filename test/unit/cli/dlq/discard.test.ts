@@ -87,6 +87,24 @@ describe('dlq discard', () => {
     expect(dlq().visible()).toEqual(['message-2', 'message-3']);
   });
 
+  it('reports progress every 100 messages, and stops between messages on Ctrl-C', async () => {
+    for (let n = 0; n < 102; n += 1) dlq().put(parked(`evt_${n}`));
+    const operator = scene.operate();
+    dlq().before = () => {
+      if (operator.printed.length === 100) operator.interruption.abort();
+    };
+
+    const code = await operator.run('dlq', 'discard', '--all', '--reason', 'test data', '--yes');
+
+    expect([code, ...operator.noted.slice(-4, -1)]).toEqual([
+      2,
+      '100 of 102',
+      'Interrupted. Run the command again to continue.',
+      '101 discarded',
+    ]);
+    expect(dlq().visible()).toEqual(['message-102']);
+  });
+
   it('deletes nothing if it is interrupted before the confirmation', async () => {
     dlq().put(parked('evt_1'));
     const operator = scene.operate();

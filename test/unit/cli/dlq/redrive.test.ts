@@ -140,7 +140,11 @@ describe('dlq redrive', () => {
 
     const { code, noted } = await run('redrive', '--all');
 
-    expect([code, noted.at(-1)]).toEqual([1, 'oncehook: SQS could not do SendMessage: ServiceUnavailable']);
+    expect([code, ...noted.slice(-2)]).toEqual([
+      1,
+      '2 redriven',
+      'oncehook: SQS could not do SendMessage: ServiceUnavailable',
+    ]);
     expect(dlq().visible()).toEqual(['message-2']);
     expect(scene.queues.events.sent).toHaveLength(2);
   });
@@ -152,7 +156,11 @@ describe('dlq redrive', () => {
 
     const code = await operator.run('dlq', 'redrive', '--all');
 
-    expect([code, operator.noted.at(-1)]).toEqual([2, '10 redriven. Interrupted: run the command again to continue.']);
+    expect([code, ...operator.noted.slice(-2)]).toEqual([
+      2,
+      'Interrupted. Run the command again to continue.',
+      '10 redriven',
+    ]);
     expect(scene.queues.events.sent).toHaveLength(10);
     expect(dlq().visible()).toHaveLength(15);
   });

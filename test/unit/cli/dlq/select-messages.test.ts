@@ -173,13 +173,13 @@ describe('interrupting a search by ID', () => {
     for (let n = 0; n < 20; n += 1) dlq().put(parked(`other_${n}`));
     const operator = scene.operate();
     dlq().before = () => operator.interruption.abort();
-    return { code: await operator.run('dlq', ...args), last: operator.noted.at(-1) };
+    return { code: await operator.run('dlq', ...args), notes: operator.noted.slice(1) };
   };
 
   it.each(['evt_1', 'evt_9'])('makes dlq show report the interruption, not that %s is missing', async (id) => {
     expect(await interrupted('show', id)).toEqual({
       code: 1,
-      last: 'oncehook: Interrupted before the whole DLQ was searched.',
+      notes: ['oncehook: Interrupted before the whole DLQ was searched.'],
     });
     expect(dlq().visible()).toEqual(all());
   });
@@ -187,7 +187,7 @@ describe('interrupting a search by ID', () => {
   it('makes dlq redrive send nothing, because the ID might match other events too', async () => {
     expect(await interrupted('redrive', '--id', 'evt_1')).toEqual({
       code: 2,
-      last: '0 redriven. Interrupted: run the command again to continue.',
+      notes: ['Interrupted. Run the command again to continue.', '0 redriven'],
     });
     expect([scene.queues.events.sent, dlq().visible()]).toEqual([[], all()]);
   });

@@ -129,7 +129,17 @@ describe('redriving stuck messages', () => {
 
     const code = await operator.run('outbox', 'redrive', '--all');
 
-    expect([code, operator.noted.at(-1)]).toEqual([2, '1 rescheduled, interrupted; run the command again to continue']);
+    expect([code, ...operator.noted.slice(-2)]).toEqual([
+      2,
+      'Interrupted. Run the command again to continue.',
+      '1 rescheduled',
+    ]);
+  });
+
+  it('reports progress every 100 rows', async () => {
+    for (let n = 0; n < 101; n += 1) await stuck(n);
+
+    expect((await run('redrive', '--all')).noted.slice(-2)).toEqual(['100 so far', '101 rescheduled']);
   });
 
   it.each([

@@ -45,6 +45,17 @@ describe('reconcile --resend', () => {
     expect(noted.at(-1)).toContain(said);
   });
 
+  it('previews the 20 oldest events that it will resend before it asks', async () => {
+    scene.remember(...Array.from({ length: 22 }, () => ({})));
+    await scene.apply('evt_22');
+
+    const { noted } = await scene.reconcile(['--resend'], { typed: 'n' });
+
+    const previewed = noted.filter((line) => line.startsWith('missing'));
+    expect([previewed.length, previewed[0]]).toEqual([20, expect.stringContaining(' evt_21 ')]);
+    expect(noted.at(-2)).toBe('… and 1 more');
+  });
+
   it('continues after an interruption without requesting any event twice', async () => {
     scene.remember({}, {}, {});
     const interruption = new AbortController();
@@ -62,7 +73,10 @@ describe('reconcile --resend', () => {
     const second = await scene.reconcile(['--resend', '--yes']);
 
     expect(runs).toBeGreaterThan(1);
-    expect(first.noted.at(-1)).toContain('Stripe resent 1 of 3 events. Interrupted');
+    expect(first.noted.slice(-2)).toEqual([
+      'Interrupted. Run the command again to continue.',
+      'Stripe resent 1 of 3 events.',
+    ]);
     expect(second.noted).toContain('evt_3: skipped, already requested within the last hour');
     expect(resent()).toEqual(['evt_3', 'evt_2', 'evt_1']);
   });
