@@ -5,7 +5,6 @@ import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { afterSlotWait, lineageOf, withoutHops } from '../core/queue/wait-state.ts';
 import type { EpochMs } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
-import { ruleFor } from '../receive/rule-for.ts';
 import { redeliveryInfo } from '../receive/whole-delivery.ts';
 import { isFromExpiredBatch } from './split-batch.ts';
 import type { Received } from './wait.ts';
@@ -13,7 +12,7 @@ import type { Received } from './wait.ts';
 /** Describes a queued event and its message for the claim and the attempt. */
 export function contextOf(
   { clock, window }: { readonly clock: Pick<Clock, 'now'>; readonly window: DedupWindow },
-  source: Source,
+  { source, rule }: { readonly source: Source; readonly rule: EventContext['rule'] },
   { message, envelope }: Received,
   park: EventContext['park'],
 ): EventContext {
@@ -25,7 +24,7 @@ export function contextOf(
   // of that commit may have expired.
   const ignoresAge = wait.force === true && !mayBeForgotten({ receivedAt: lineage.since }, now, window);
   return {
-    rule: ruleFor(source, envelope),
+    rule,
     deadline: undefined,
     olderThanWindow: ignoresAge ? 'process' : olderThanWindow(source, envelope),
     force: wait.force,

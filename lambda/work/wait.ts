@@ -17,7 +17,6 @@ import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
-import type { SourceRule } from '../core/handler/handler.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
@@ -36,6 +35,7 @@ import {
 } from '../core/queue/wait-state.ts';
 import { between, type DurationMs, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
 import { type RetryCause, type RetryDelayDeps, retryDelay } from '../process/retry-delay.ts';
+import type { ResolvedRule } from './resolve-rule.ts';
 
 export interface WaitDeps extends RetryDelayDeps {
   readonly events: Pick<EventsQueue, 'send'>;
@@ -92,7 +92,7 @@ export const mustHideForSlot = ({ message, envelope: { wait } }: Received): bool
 export async function endMessage(
   deps: WaitDeps,
   received: Received,
-  rule: SourceRule<never> | undefined,
+  { rule, limit }: ResolvedRule,
   outcome: EventOutcome,
   startedAt: EpochMs,
 ): Promise<MessageOutcome> {
@@ -102,7 +102,7 @@ export async function endMessage(
   const isEarly = (arrived.notBefore ?? 0) > startedAt;
   // However short the wait, the message must change if it would otherwise be early again, or keep a used slot. Under a
   // rate limit, a redrive must also drop `parked` before it waits for a slot.
-  const mustChange = isEarly || arrived.slot !== undefined || rule?.limit !== undefined;
+  const mustChange = isEarly || arrived.slot !== undefined || limit !== undefined;
   const { receives } = withoutHops(wait, message);
   const delayAfter = (cause: RetryCause): DurationMs =>
     retryDelay(deps, { rule, caller: { kind: 'worker', receives } }, cause);

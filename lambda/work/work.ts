@@ -19,14 +19,12 @@ import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { Sources } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
-import type { RuleLimit } from '../core/handler/rate-limit.ts';
 import type { EventOutcome, ParkReason } from '../core/outcome.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { type Envelope, type QueuedEnvelope, toDeadLetter, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { lineageOf } from '../core/queue/wait-state.ts';
-import { isRepairSource, originalSource } from '../core/repair.ts';
 import { between, type EpochMs, hours, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
@@ -34,11 +32,11 @@ import type { EventContext } from '../process/event-context.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { repeatedEntry } from '../receive/repeated-entry.ts';
-import { ruleFor } from '../receive/rule-for.ts';
 import { type Admission, type Admit, slotDueAt } from './admit.ts';
 import type { Recoveries } from './early-retry.ts';
 import { contextOf } from './message-context.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
+import { type ResolvedRule, resolveRule } from './resolve-rule.ts';
 import { type SplitBatchDeps, splitBatch } from './split-batch.ts';
 import { endMessage, hide, waitForSlot, waitUntil } from './wait.ts';
 
@@ -76,52 +74,42 @@ export function createWork(deps: WorkDeps): Work {
       deps.telemetry.eventDelayed?.(queuedFor);
       return hide(deps, message, UNREADABLE_WAIT);
     }
-    const dueAt = dueAtOf(deps, queued, now);
+    const asQueued = { envelope: queued, resolved: resolveRule(deps.sources, queued) };
+    const dueAt = dueAtOf(deps, asQueued, now);
     if (dueAt > now) {
       deps.telemetry.eventDelayed?.(queuedFor);
       return waitUntil(deps, { message, envelope: queued }, dueAt);
     }
 
-    const { envelope, outcome } = await upgradeAndWorkOn(deps, queued, message, invocation);
+    const { envelope, resolved, outcome } = await upgradeAndWorkOn(deps, asQueued, message, invocation);
     if (outcome === undefined) return 'done';
-    const rule = ruleOf(deps, envelope);
     if (outcome.kind === 'reserved') {
       deps.telemetry.eventDelayed?.(queuedFor);
       return waitForSlot(deps, { message, envelope }, outcome);
     }
-    deps.recoveries.observe(rule, outcome, deps.clock.now());
+    deps.recoveries.observe(resolved.rule, outcome, deps.clock.now());
     if (outcome.kind === 'in-progress' && outcome.scheduledAt !== undefined) deps.telemetry.eventDelayed?.(queuedFor);
     else {
       const { source, eventId, types } = envelope;
       const named = { source, eventId, type: types[0], secretIndex: undefined, queuedFor };
       deps.telemetry.eventEnded(named, outcome, between(now, deps.clock.now()));
-      await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
+      await reportOutcomes(deps, resolved.source?.onOutcome, [{ event: envelope, outcome }], invocation);
     }
-    const limit = limitFor(deps, envelope);
-    return endMessage(deps, { message, envelope }, rule && limit ? { ...rule, limit } : rule, outcome, now);
+    return endMessage(deps, { message, envelope }, resolved, outcome, now);
   };
 }
 
+/** An envelope with the rule that its source and types select. */
+interface Task {
+  readonly envelope: QueuedEnvelope;
+  readonly resolved: ResolvedRule;
+}
+
 /** When the message may be attempted. One that has a slot was already due, or was allowed an early retry. */
-function dueAtOf(deps: WorkDeps, envelope: QueuedEnvelope, now: EpochMs): EpochMs {
+function dueAtOf(deps: WorkDeps, { envelope, resolved }: Task, now: EpochMs): EpochMs {
   const { slot, early, notBefore = now } = envelope.wait;
-  if (slot !== undefined) return slotDueAt(envelope.wait, limitFor(deps, envelope), now) ?? now;
-  return notBefore > now && deps.recoveries.allowsEarly(ruleOf(deps, envelope), early, now) ? now : notBefore;
-}
-
-function ruleOf({ sources }: WorkDeps, envelope: Envelope): EventContext['rule'] {
-  const source = sources.get(envelope.source);
-  return source === undefined ? undefined : ruleFor(source, envelope);
-}
-
-/**
- * A rule's rate limit protects whatever its handler calls, and so also covers the repair of its events, unless the repair
- * has a limit of its own. One wildcard of a repair can cover the events of several rules.
- */
-function limitFor(deps: WorkDeps, envelope: Envelope): RuleLimit | undefined {
-  const limit = ruleOf(deps, envelope)?.limit;
-  if (!isRepairSource(envelope.source) || limit?.rule !== undefined) return limit;
-  return ruleOf(deps, { ...envelope, source: originalSource(envelope.source) })?.limit ?? limit;
+  if (slot !== undefined) return slotDueAt(envelope.wait, resolved.limit, now) ?? now;
+  return notBefore > now && deps.recoveries.allowsEarly(resolved.rule, early, now) ? now : notBefore;
 }
 
 function read(deps: WorkDeps, message: QueueMessage): QueuedEnvelope | undefined {
@@ -140,25 +128,32 @@ function read(deps: WorkDeps, message: QueueMessage): QueuedEnvelope | undefined
 /** Re-identifies a message queued under an earlier ID rule. An AWS failure becomes an outcome, and the message waits. */
 async function upgradeAndWorkOn(
   deps: WorkDeps,
-  queued: QueuedEnvelope,
+  queued: Task,
   message: QueueMessage,
   invocation: Invocation,
-): Promise<{ readonly envelope: QueuedEnvelope; readonly outcome: WorkResult }> {
-  let envelope = queued;
+): Promise<Task & { readonly outcome: WorkResult }> {
+  let task = queued;
   try {
-    const source = deps.sources.get(queued.source);
-    if (source !== undefined) envelope = await deps.open.upgrade(source, queued);
-    return { envelope, outcome: await workOn(deps, envelope, message, invocation) };
+    task = await upgrade(deps, queued);
+    return { ...task, outcome: await workOn(deps, task, message, invocation) };
   } catch (error) {
     if (!isOncehookError(error)) throw error;
     deps.telemetry.warn('the queued event could not be processed', {
-      source: envelope.source,
-      eventId: envelope.eventId,
+      source: task.envelope.source,
+      eventId: task.envelope.eventId,
       reason: error.code,
       error: error.message,
     });
-    return { envelope, outcome: { kind: 'store-down', reason: error.code } };
+    return { ...task, outcome: { kind: 'store-down', reason: error.code } };
   }
+}
+
+/** An upgrade can change the event's types, and with them its rule. */
+async function upgrade(deps: WorkDeps, queued: Task): Promise<Task> {
+  const { source } = queued.resolved;
+  if (source === undefined) return queued;
+  const envelope = await deps.open.upgrade(source, queued.envelope);
+  return envelope === queued.envelope ? queued : { envelope, resolved: resolveRule(deps.sources, envelope) };
 }
 
 /** It is `undefined` for a batch whose events have all been queued individually. */
@@ -166,23 +161,20 @@ type WorkResult = EventOutcome | Extract<Admission, { kind: 'reserved' }> | unde
 
 async function workOn(
   deps: WorkDeps,
-  envelope: QueuedEnvelope,
+  { envelope, resolved: { source, rule, limit } }: Task,
   message: QueueMessage,
   invocation: Invocation,
 ): Promise<WorkResult> {
-  const source = deps.sources.get(envelope.source);
-  const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
-  if (!hasHandler && isUnstartedBackfill(message)) return { kind: 'ignored' };
+  if (rule === undefined && isUnstartedBackfill(message)) return { kind: 'ignored' };
   if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
   // Either the handler was removed or renamed after the event was queued, or the source parks unhandled events.
-  if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
+  if (rule === undefined) return await parkUnread(deps, envelope, 'no-handler');
   const opened = await deps.open(source, envelope);
-  const context = contextOf(deps, source, { message, envelope }, (reason, lastError) =>
+  const context = contextOf(deps, { source, rule }, { message, envelope }, (reason, lastError) =>
     deps.deadLetters.send(toDeadLetter(envelope, reason, lastError)),
   );
   switch (opened.kind) {
     case 'event': {
-      const limit = limitFor(deps, envelope);
       const admission = limit && (await deps.admit(limit, opened.event, { message, envelope }, invocation));
       if (admission?.kind === 'reserved') return admission;
       const parkAs = admission?.kind === 'overdue' ? OVERDUE : undefined;
