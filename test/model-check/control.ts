@@ -21,6 +21,7 @@ import { createOpenEnvelope } from '../../lambda/work/open-envelope.ts';
 import { processBatch } from '../../lambda/work/process-batch.ts';
 import { readMessages } from '../../lambda/work/read-messages.ts';
 import { T0 } from '../support/manual-clock.ts';
+import { receive } from '../support/memory-sqs/queues.ts';
 import type { ActorContext, Role } from './actor.ts';
 import type { Scenario } from './explore.ts';
 import {
@@ -35,7 +36,6 @@ import {
   WORK_MS,
   worker,
 } from './roles.ts';
-import { receive } from './sqs.ts';
 import { change, type State } from './state.ts';
 
 const KEY = 'shop#e1';

@@ -14,6 +14,7 @@ import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import { defineSources, type Handler, hmac } from '../../lambda/oncehook.ts';
 import { TABLES } from '../support/config.ts';
 import { T0 } from '../support/manual-clock.ts';
+import { receive } from '../support/memory-sqs/queues.ts';
 import { type ActorContext, acting, type Role } from './actor.ts';
 import { fixCause } from './control.ts';
 import type { Scenario } from './explore.ts';
@@ -31,7 +32,6 @@ import {
   WORK_MS,
   worker,
 } from './roles.ts';
-import { receive } from './sqs.ts';
 import { EMPTY, type State } from './state.ts';
 
 const KEY = 'shop#e1';

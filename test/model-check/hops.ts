@@ -1,9 +1,9 @@
 /** The roles and checks for messages that hop. */
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
+import { messagesIn, nextVisibleAt, receive } from '../support/memory-sqs/queues.ts';
 import type { Role, Without } from './actor.ts';
 import { config, deliverMessages, partsOf, WORK_HIDDEN_MS, WORK_MS, worker } from './roles.ts';
-import { messagesIn, nextVisibleAt, receive } from './sqs.ts';
 import { change, type State } from './state.ts';
 
 /** Advances time until the next message of the events queue is visible. */

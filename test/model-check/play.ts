@@ -7,10 +7,10 @@
  */
 import { hash } from 'node:crypto';
 import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
+import { createSqs } from '../support/memory-sqs/requests.ts';
 import { type Actor, type ActorSnapshot, createActor, initialSnapshot, type Role, type Without } from './actor.ts';
 import { createDynamoDB } from './dynamodb.ts';
 import { type Fault, faultsOf, outcomeOf, type Request, type RequestResult } from './faults.ts';
-import { createSqs } from './sqs.ts';
 import { change, digestOf, digestOfWorld, type State, type World } from './state.ts';
 import { claimViolations, lockViolations } from './write-checks.ts';
 
@@ -89,7 +89,13 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
       problems.push(`I2: ${writer} removed the outbox row ${old?.['id']?.S}, whose message was never sent`);
     }
   });
-  const services = { world, dynamodb, sqs: createSqs(world), without: setting.without };
+  const sqs = createSqs(world, {
+    onSend({ attributes: { id, createdAt = '' } }) {
+      if (id === undefined) return;
+      change(world, { sentIds: new Set(world.state.sentIds).add(`${id} ${Date.parse(createdAt)}`) });
+    },
+  });
+  const services = { world, dynamodb, sqs, without: setting.without };
   const actorOf = (snapshot: ActorSnapshot): Actor =>
     createActor(services, snapshot, (problem) => problems.push(problem));
 

@@ -22,11 +22,12 @@ import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import { signDelivery } from '../../lambda/providers/engine/sign.ts';
 import { toApiEvent } from '../support/api-event.ts';
 import { CONFIG } from '../support/config.ts';
+import { type Message, messagesIn, nextVisibleAt, receive, remove } from '../support/memory-sqs/queues.ts';
+import { toRecord } from '../support/memory-sqs/records.ts';
 import type { ActorContext, Role } from './actor.ts';
 import { consumer, PROVIDERS, SECRET, sources } from './handlers.ts';
 import type { Cue } from './play.ts';
-import { messagesIn, nextVisibleAt, receive, remove, toRecord } from './sqs.ts';
-import { change, type Message, type PendingDelivery, type World } from './state.ts';
+import { change, type PendingDelivery, type World } from './state.ts';
 
 /** The functions' configuration in a scenario. A low `maxAttempts` keeps histories short. */
 export type Config = Omit<

@@ -1,17 +1,6 @@
 import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
 import { T0 } from '../support/manual-clock.ts';
-
-/** A message in a queue. */
-export interface Message {
-  readonly id: string;
-  readonly body: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly groupId: string | undefined;
-  readonly sentAt: number;
-  readonly firstReceivedAt: number | undefined;
-  readonly visibleAt: number;
-  readonly receives: number;
-}
+import { NO_MESSAGES, type SqsState } from '../support/memory-sqs/queues.ts';
 
 /** A delivery that the provider retries until it gets a success response. */
 export interface PendingDelivery {
@@ -24,18 +13,14 @@ export interface PendingDelivery {
  * The complete simulated state, excluding the running code. It is immutable, so saving and restoring a snapshot is
  * free.
  */
-export interface State {
-  /** Epoch milliseconds, by the clock of AWS. */
-  readonly now: number;
+export interface State extends SqsState {
   readonly tables: Readonly<Record<string, ReadonlyMap<string, Item>>>;
   /** Client tokens of applied transactions. */
   readonly tokens: ReadonlySet<string>;
   /** New outbox rows that the stream has not delivered yet, with their sequence numbers. */
   readonly stream: readonly (readonly [number: number, row: Item])[];
-  /** Each queue's messages in the order sent, by queue URL. */
-  readonly queues: Readonly<Record<string, readonly Message[]>>;
-  /** The send times of outbox messages, keyed by ID and creation time, and of FIFO deduplication IDs. */
-  readonly sentIds: ReadonlyMap<string, number>;
+  /** The ID and creation time of each outbox message that was sent. */
+  readonly sentIds: ReadonlySet<string>;
   readonly bodies: ReadonlyMap<string, Uint8Array>;
   readonly owed: readonly PendingDelivery[];
   /** The forwarded events that a route has saved, in that order, each with the epoch of its lock. */
@@ -50,17 +35,16 @@ export interface State {
 
 /** The initial, empty state. */
 export const EMPTY: State = {
+  ...NO_MESSAGES,
   now: T0,
   tables: {},
   tokens: new Set(),
   stream: [],
-  queues: {},
-  sentIds: new Map(),
+  sentIds: new Set(),
   bodies: new Map(),
   owed: [],
   saved: [],
   unscheduledRuns: [],
-  named: 0,
   isFixed: false,
 };
 

@@ -1,19 +1,41 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { createSqs, messagesIn, receive, remove, toRecord } from '../model-check/sqs.ts';
-import { change, EMPTY, type Message, type World } from '../model-check/state.ts';
+import {
+  isFifo,
+  type Message,
+  messagesIn,
+  NO_MESSAGES,
+  type RedrivePolicy,
+  receivable,
+  receive,
+  remove,
+  type SqsWorld,
+  setTime,
+} from './memory-sqs/queues.ts';
+import { toAttributes, toRecord } from './memory-sqs/records.ts';
+import { createSqs } from './memory-sqs/requests.ts';
 
-/** In-memory SQS queues that use the test's clock and let the test intercept each request. */
+/** A record of Lambda's SQS event. */
+export interface SqsRecord {
+  readonly messageId: string;
+}
+
+/** The in-memory SQS on the test's clock, with a client whose requests the test can intercept. */
 export interface MemoryQueues {
   readonly client: Pick<SQSClient, 'send'>;
   /** Returns the messages in the queue at `url`. */
   messages(url: string): readonly Message[];
+  /** Returns the messages that can be received now. */
+  visible(url: string): readonly Message[];
   /**
    * Receives the next visible message as a Lambda event record and hides it for `hideMs`. Returns `undefined` if there
    * is none.
    */
-  receive(url: string, hideMs: number): { readonly messageId: string } | undefined;
-  put(url: string, body: string): void;
+  receive(url: string, hideMs: number): SqsRecord | undefined;
+  /** Like `receive`, but for up to ten messages. Messages at the receive limit move to the DLQ instead. */
+  receiveBatch(url: string, hideMs: number, policy: RedrivePolicy): readonly SqsRecord[];
+  /** Adds a message and returns its ID. In a FIFO queue, it has a group of its own unless `groupId` is given. */
+  put(url: string, body: string, attributes?: Message['attributes'], groupId?: string): string;
   delete(url: string, messageId: string): void;
   /** Called before each request with the queue's URL. If it throws, the request fails with that error. */
   before: (url: string, command: string) => void;
@@ -22,37 +44,41 @@ export interface MemoryQueues {
 }
 
 export function createMemoryQueues(clock: Pick<Clock, 'now'>): MemoryQueues {
-  const world: World = { state: EMPTY };
-  const sqs = createSqs(world);
+  const world: SqsWorld = { state: NO_MESSAGES };
+  const sqs = createSqs(world, { refuses: (body) => made.refuses(body) });
+  const current = (): SqsWorld => {
+    setTime(world, clock.now());
+    return world;
+  };
   const run = (action: string, input: object): object => {
-    change(world, { now: clock.now() });
+    setTime(world, clock.now());
     return sqs(action, input);
   };
-  const send = async (command: { readonly input: Input }): Promise<object> => {
-    const { input } = command;
+  const send = async (command: { readonly input: { readonly QueueUrl: string } }): Promise<object> => {
     const { name } = command.constructor;
-    made.before(input.QueueUrl, name);
-    const refused = (input.Entries ?? []).filter(({ MessageBody: body }) => made.refuses(body));
-    const taken = input.Entries?.filter((entry) => !refused.includes(entry));
-    const response = run(name.slice(0, -'Command'.length), { ...input, Entries: taken });
-    return { ...response, Failed: refused.map(({ Id }) => ({ Id, SenderFault: false })) };
+    made.before(command.input.QueueUrl, name);
+    return run(name.slice(0, -'Command'.length), command.input);
   };
   const made: MemoryQueues = {
     client: { send: send as never },
     messages: (url) => messagesIn(world, url),
-    put: (QueueUrl, MessageBody) => void run('SendMessage', { QueueUrl, MessageBody }),
-    receive(url, hideMs) {
-      change(world, { now: clock.now() });
-      return receive(world, url, 1, hideMs).map(toRecord(url))[0];
+    visible: (url) => receivable(current(), url),
+    put(url, body, attributes = {}, groupId) {
+      const unique = `put-${world.state.named}`;
+      run('SendMessage', {
+        QueueUrl: url,
+        MessageBody: body,
+        MessageAttributes: toAttributes(attributes),
+        MessageGroupId: groupId,
+        ...(isFifo(url) && { MessageGroupId: groupId ?? unique, MessageDeduplicationId: unique }),
+      });
+      return messagesIn(world, url).at(-1)?.id ?? '';
     },
+    receive: (url, hideMs) => receive(current(), url, 1, hideMs).map(toRecord(url))[0],
+    receiveBatch: (url, hideMs, policy) => receive(current(), url, 10, hideMs, policy).map(toRecord(url)),
     delete: (url, messageId) => remove(world, url, [messageId]),
     before: () => {},
     refuses: () => false,
   };
   return made;
-}
-
-interface Input {
-  readonly QueueUrl: string;
-  readonly Entries?: readonly { readonly Id: string; readonly MessageBody: string }[];
 }

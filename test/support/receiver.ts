@@ -15,13 +15,13 @@ import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { HistoryParts } from '../../lambda/function-parts.ts';
 import type { HttpResponse } from '../../lambda/receive/respond.ts';
-import type { Message } from '../model-check/state.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
 import { CONFIG } from './config.ts';
 import { createMemoryStage, type DynamoStage } from './dynamodb-stage.ts';
 import { createManualClock, type ManualClock } from './manual-clock.ts';
 import { createMemoryBodies } from './memory-bodies.ts';
 import { createMemoryQueues, type MemoryQueues } from './memory-queues.ts';
+import type { Message } from './memory-sqs/queues.ts';
 
 /** The queue URLs that all tests use. */
 export const { eventsQueueUrl: EVENTS, eventsDlqUrl: DEAD_LETTERS } = CONFIG;

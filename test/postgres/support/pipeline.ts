@@ -8,13 +8,14 @@ import { createSweepFunction } from '../../../lambda/entry/outbox-functions.ts';
 import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
 import type { Consumer, Sources } from '../../../lambda/oncehook.ts';
-import { createSqs, messagesIn, receive, remove, toRecord } from '../../model-check/sqs.ts';
-import { change, EMPTY, type World } from '../../model-check/state.ts';
 import { toApiEvent } from '../../support/api-event.ts';
 import { CONFIG } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
+import { messagesIn, NO_MESSAGES, receive, remove, type SqsWorld, setTime } from '../../support/memory-sqs/queues.ts';
+import { toAttributes, toRecord } from '../../support/memory-sqs/records.ts';
+import { createSqs } from '../../support/memory-sqs/requests.ts';
 
 /** Lets a test stop invocations. */
 export interface Interference {
@@ -47,9 +48,9 @@ const QUEUES = [
 export async function createPipeline(sources: Sources, consumer: Consumer, { invoke, request }: Interference = NONE) {
   const stage = await createMemoryStage();
   const clock = createManualClock();
-  const world: World = { state: EMPTY };
+  const world: SqsWorld = { state: NO_MESSAGES };
   const sqs = createSqs(world);
-  change(world, { now: clock.now() });
+  setTime(world, clock.now());
   const secrets = JSON.stringify(Object.fromEntries([...sources.keys()].map((name) => [name, [SECRET]])));
   const client = (send: (command: { input: object }) => Promise<unknown>) => ({
     send: ((command: { input: object }) => request(command.constructor.name, () => send(command))) as never,
@@ -81,7 +82,7 @@ export async function createPipeline(sources: Sources, consumer: Consumer, { inv
     stage,
     advance(ms: number): void {
       clock.advance(ms);
-      change(world, { now: clock.now() });
+      setTime(world, clock.now());
     },
     /** Sends a Standard Webhooks delivery. Returns whether it was acknowledged. */
     async deliver(name: string, id: string, payload: object): Promise<boolean> {
@@ -118,10 +119,7 @@ export async function createPipeline(sources: Sources, consumer: Consumer, { inv
     redrive(): void {
       for (const { url, dlq } of QUEUES) {
         for (const { id, body, attributes } of messagesIn(world, dlq)) {
-          const MessageAttributes = Object.fromEntries(
-            Object.entries(attributes).map(([name, StringValue]) => [name, { StringValue }]),
-          );
-          sqs('SendMessage', { QueueUrl: url, MessageBody: body, MessageAttributes });
+          sqs('SendMessage', { QueueUrl: url, MessageBody: body, MessageAttributes: toAttributes(attributes) });
           remove(world, dlq, [id]);
         }
       }

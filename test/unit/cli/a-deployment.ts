@@ -23,9 +23,11 @@ import { anOperator } from './an-operator.ts';
  */
 export async function anOperatorOfADeployment({
   hasDeliveries = false,
+  isOutboxFifo = false,
   typed,
 }: {
   hasDeliveries?: boolean;
+  isOutboxFifo?: boolean;
   typed?: string;
 } = {}) {
   const clock = createManualClock();
@@ -44,8 +46,8 @@ export async function anOperatorOfADeployment({
   const queues = {
     events: aQueue(clock),
     eventsDlq: aQueue(clock),
-    outbox: aQueue(clock),
-    outboxDlq: aQueue(clock),
+    outbox: aQueue(clock, isOutboxFifo),
+    outboxDlq: aQueue(clock, isOutboxFifo),
     deliveries: aQueue(clock),
     deliveriesDlq: aQueue(clock),
   };

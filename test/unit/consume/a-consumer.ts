@@ -34,7 +34,7 @@ export async function aConsumer(handle: MessageHandler<never>, setup: Setup = {}
   const { isFifo = false, clock = createManualClock() } = setup;
   const stage = await createMemoryStage();
   const queue = anOutboxQueue(clock, isFifo);
-  const sqs = setup.sqs ?? { client: queue.client, queueUrl: CONFIG.outboxQueueUrl, dlqUrl: CONFIG.outboxDlqUrl };
+  const sqs = setup.sqs ?? queue;
   const ended: { readonly name: MessageName; readonly outcome: EventOutcome }[] = [];
   const warnings: string[] = [];
   let tokens = 0;

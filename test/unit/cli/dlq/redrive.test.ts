@@ -235,7 +235,7 @@ describe('redriving the outbox DLQ', () => {
   });
 
   it('keeps the FIFO group and uses a new deduplication ID', async () => {
-    const { queues, operate } = await anOperatorOfADeployment();
+    const { queues, operate } = await anOperatorOfADeployment({ isOutboxFifo: true });
     queues.outboxDlq.put('{"amount":5}', ATTRIBUTES, 'group-1');
 
     await operate().run('dlq', 'redrive', '--queue', 'outbox', '--all');
