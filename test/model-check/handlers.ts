@@ -201,8 +201,15 @@ export const sources = defineSources({
 /** The source `upgraded` before its ID rule changed. */
 export const earlierSources = defineSources({ upgraded: { provider: earlier, on } });
 
-/** Counts the receipts of each event. The message of the event `deadly` kills its process until the cause is fixed. */
+/**
+ * Counts the receipts of each event. The message of the event `deadly` kills its process until the cause is fixed. The
+ * message of `first` fails once, and that of `second` credits the account `overtaken` if it runs before `first` is
+ * applied.
+ */
 export const consumer = onceConsumer<{ readonly event: string }>(async ({ payload }, work) => {
   if (payload.event === 'deadly' && !acting().state.isFixed) await acting().die();
+  if (payload.event === 'first' && work.attempt === 1) throw new Error('once');
+  if (payload.event === 'second' && countOf(acting().state, 'first', 'receipts') === 0)
+    add(work, 'overtaken', 'credits');
   add(work, payload.event, 'receipts');
 });

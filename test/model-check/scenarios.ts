@@ -91,6 +91,15 @@ const forwardedVersions = (route: string, name = 'two versions', second = worker
 export const lateVersion = (route: string): Scenario =>
   forwardedVersions(route, 'a late version', workerAfterLease('v1'));
 
+/** Two consumers and a FIFO queue that holds two messages of one group, of which the first fails once. */
+export const FIFO_BATCH: Scenario = scenario(
+  'a FIFO batch with two messages of one group',
+  1,
+  [consumerOf(fifoConfig), consumerOf(fifoConfig)],
+  (state) => [...once('first', 'second')(state), ...total('order', 0, 'overtaken')(state)],
+  { before: [send('credit', 'first'), send('credit', 'second'), dispatcherOf(fifoConfig)], cue: cueOf(fifoConfig) },
+);
+
 const down = waitingEvent('outage');
 const flaky = waitingEvent('stumble');
 /** A pause that lasts until the scheduled retry is due. */
@@ -212,6 +221,7 @@ export const SCENARIOS: readonly Scenario[] = [
       cue: cueOf(fifoConfig),
     },
   ),
+  FIFO_BATCH,
   scenario('a redrive while it is parked', 1, [broken, redrive(config, 'events'), worker]),
   scenario('a redrive and a redelivery', 1, [broken, redrive(config, 'events'), broken, worker]),
   scenario(

@@ -1,8 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
+import { messagesIn } from '../support/memory-sqs/queues.ts';
+import type { ActorContext } from './actor.ts';
 import { explore, playRandomHistory } from './explore.ts';
 import { eachWrite, GUARDS, type Write } from './guards.ts';
-import { CROWD, lateVersion, SCENARIOS } from './scenarios.ts';
+import { fifoConfig } from './roles.ts';
+import { CROWD, FIFO_BATCH, lateVersion, SCENARIOS } from './scenarios.ts';
 
 /** The maximum number of histories to run per scenario. `npm run schedules` runs them all. */
 const MOST_PLAYED = 800;
@@ -42,6 +45,27 @@ describe('the model checker', () => {
     expect(played.histories).toBe(played.played);
     expect(counted.histories).toBe(played.histories);
     expect(counted.played).toBeLessThan(played.played);
+  });
+
+  it('gives a consumer two messages of one FIFO group in one batch', async () => {
+    const batches: (string | undefined)[][] = [];
+    const roles = FIFO_BATCH.roles.map((role) => ({
+      ...role,
+      act(context: ActorContext) {
+        const before = messagesIn(context, fifoConfig.outboxQueueUrl);
+        // A consumer receives its batch as soon as it starts.
+        const done = role.act(context);
+        const received = messagesIn(context, fifoConfig.outboxQueueUrl).filter((message) => !before.includes(message));
+        batches.push(received.map(({ groupId }) => groupId));
+        return done;
+      },
+    }));
+
+    await explore({ ...FIFO_BATCH, roles, faults: 0 }, { most: 1 });
+
+    const group = batches[0]?.[0];
+    expect(group).toBeDefined();
+    expect(batches).toEqual([[group, group]]);
   });
 
   it('finds no violation in 20 random histories with many concurrent actors', async () => {
