@@ -1,11 +1,18 @@
+import { createRequire } from 'node:module';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
 import { messagesIn } from '../support/memory-sqs/queues.ts';
 import type { ActorContext } from './actor.ts';
-import { explore, playRandomHistory } from './explore.ts';
-import { eachWrite, GUARDS, type Write } from './guards.ts';
-import { fifoConfig } from './roles.ts';
-import { CROWD, FIFO_BATCH, lateVersion, SCENARIOS } from './scenarios.ts';
+import type { Write } from './guards.ts';
+
+// Node.js loads the model checker directly, as in `npm run schedules`. Vitest would transform every module and turn each
+// use of an import into a getter call, which slows this CPU-bound test. All of the checker's modules must be loaded the
+// same way, because they share the running actor.
+const require = createRequire(import.meta.url);
+const { explore, playRandomHistory }: typeof import('./explore.ts') = require('./explore.ts');
+const { eachWrite, GUARDS }: typeof import('./guards.ts') = require('./guards.ts');
+const { fifoConfig }: typeof import('./roles.ts') = require('./roles.ts');
+const { CROWD, FIFO_BATCH, lateVersion, SCENARIOS }: typeof import('./scenarios.ts') = require('./scenarios.ts');
 
 /** The maximum number of histories to run per scenario. `npm run schedules` runs them all. */
 const MOST_PLAYED = 800;
