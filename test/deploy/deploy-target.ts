@@ -55,6 +55,10 @@ export async function startEmulator(): Promise<DeployTarget> {
   const environment = {
     PATH: process.env['PATH'],
     HOME: process.env['HOME'],
+    TMPDIR: process.env['TMPDIR'],
+    // The CDK caches the account of each access key, and the user's cache may have another account for this one.
+    CDK_HOME: join(folder, 'cdk'),
+    NODE_COMPILE_CACHE: join(folder, 'compiled'),
     AWS_ENDPOINT_URL: url,
     // Use an IP address, so that the SDK puts the bucket name in the path. A bucket subdomain would not match the
     // certificate.
