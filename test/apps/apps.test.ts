@@ -11,7 +11,7 @@ import { testReceiver } from '../../packages/local/testing.ts';
 import { SECRET } from '../postgres/ambient/forwarded.ts';
 import { useServers } from '../postgres/support/conformance.ts';
 import { createGate, runSql } from '../postgres/support/fixture.ts';
-import { adopt, buildOriginal, patchOf } from './build.ts';
+import { adopt, installOriginal, patchOf, run } from './build.ts';
 import { type Deployment, deploy } from './deployment.ts';
 
 const PAYMENTS = Array.from({ length: 300 }, (_, n) => ({ id: `evt_${n}`, account: `cus_${n % 10}`, amount: 100 + n }));
@@ -92,7 +92,7 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
   let folder: string;
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), `oncehook-${name}-`));
-    await buildOriginal(name, folder);
+    await installOriginal(name, folder);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -131,6 +131,8 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
 
   if (hasAllRuns) {
     it('applies some credits twice under injected faults if its route is not wrapped in db.route', async () => {
+      await run('npm run build', folder);
+
       await runWithFaults({ exactlyOnce: false });
 
       expect(await doubledAmounts()).not.toEqual([]);

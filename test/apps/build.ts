@@ -40,14 +40,13 @@ export const TARBALL: string = join(
 /** The complete change that adopts Oncehook in an application, apart from the dependency. */
 export const patchOf = (name: string): string => join(import.meta.dirname, `${name}.patch`);
 
-/** Builds an application in `folder` as it was written, without Oncehook. */
-export async function buildOriginal(name: string, folder: string): Promise<void> {
+/** Installs an application in `folder` as it was written, without Oncehook. */
+export async function installOriginal(name: string, folder: string): Promise<void> {
   cpSync(join(import.meta.dirname, name), folder, { recursive: true });
   await run(`npm ci ${NPM_FLAGS}`, folder);
-  await run('npm run build', folder);
 }
 
-/** Installs the packed package, applies the patch and builds again. Next.js also wraps the pool of its Edge middleware. */
+/** Installs the packed package, applies the patch and builds. Next.js also wraps the pool of its Edge middleware. */
 export async function adopt(name: string, folder: string): Promise<void> {
   await run(`npm install ${NPM_FLAGS} "${TARBALL}"`, folder);
   if (name === 'next') await run(`git apply "${patchOf('next-edge')}"`, folder);
