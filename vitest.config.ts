@@ -112,7 +112,7 @@ export default defineConfig({
       {
         test: {
           name: 'package',
-          include: ['test/package/*.test.ts', 'test/compat/surface.test.ts'],
+          include: ['test/package/{,templates/}*.test.ts', 'test/compat/surface.test.ts'],
           testTimeout: 300_000,
           hookTimeout: 600_000,
         },

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { audit, click, expectText, launchBrowser, openPage, search } from '../console/browser.ts';
 import { runConsole } from '../console/console-process.ts';
+import { seedModules } from '../package/seed-modules.ts';
 import { type DeployTarget, openTarget } from './deploy-target.ts';
 import { deployedApp } from './deployed-app.ts';
 
@@ -119,13 +120,16 @@ describe('a project made by init', () => {
   const handler = join(project, 'lambda/handlers/credit-invoice.ts');
   let app: ReturnType<typeof deployedApp>;
   beforeAll(async () => {
-    app = deployedApp(place, project, 'Webhooks', signingSecret);
+    // The tutorial's test runs the CDK's validator on the same template.
+    const environment = { ...place.environment, CDK_VALIDATION: 'false' };
+    app = deployedApp({ ...place, environment }, project, 'Webhooks', signingSecret);
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const tarball = join(root, `dist/oncehook-${version}.tgz`);
     // Unset `allow_scripts`: npm passes the checkout's value to this process as an environment variable, but rejects
     // that variable in a nested install.
     const env = { ...process.env, npm_config_allow_scripts: undefined };
     execFileSync('npx', ['--yes', `--package=${tarball}`, 'oncehook', 'init', 'webhooks'], { cwd: folder, env });
+    seedModules(project);
     execFileSync('npm', ['install', '--prefer-offline'], { cwd: project, env });
     await app.deploy();
     await app.setSecret('stripe');

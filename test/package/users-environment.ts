@@ -13,4 +13,5 @@ export const usersEnvironment = {
     .filter((place) => !place.startsWith(root))
     .join(':'),
   HOME: process.env['HOME'],
+  TMPDIR: process.env['TMPDIR'],
 };

@@ -120,7 +120,7 @@ describe('the README', () => {
   it.each(['README.md', 'cli/init/project/README.md'])('%s has only commands that CI runs', (page) => {
     const executed = [
       ...(textOf('.ci/run').match(/(?<=^ *step ).+/gm) ?? []),
-      // test/deploy/tutorial.test.ts and test/package/examples.test.ts read these from the pages, and run them.
+      // test/deploy/tutorial.test.ts and test/package/templates/basic.test.ts read these from the pages, and run them.
       ...commandsOf('docs/guides/tutorial.md'),
       ...commandsOf('cli/init/project/README.md').filter((line) => /^npx oncehook(?!.*--stack)/.test(line)),
     ];

@@ -1,0 +1,44 @@
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { blocksOf, commandsOf } from '../../unit/docs/pages.ts';
+import { attach } from './inspector-client.ts';
+import { useTemplate } from './template.ts';
+
+const { folder, run, read, write, addFile, start } = useTemplate({ flags: '', stack: 'Webhooks', hasEmptyCache: true });
+
+it("compiles the handler in Oncehook's README", async () => {
+  addFile('lambda/readme.ts', blocksOf('README.md').find(({ language }) => language === 'ts')?.code ?? '');
+
+  expect(await run('npx tsc --listFiles')).toContain('node_modules/stripe/');
+});
+
+it('runs the local commands in its README without an account', async () => {
+  const commands = commandsOf('cli/init/project/README.md').filter((line) => /^npx oncehook(?!.*--stack)/.test(line));
+  await using _emulator = await start();
+
+  expect(await run(commands.join(' && '))).toMatch(/1 processed, 1 duplicate.*Dedup hits: 1 \(/s);
+});
+
+it('start --inspect holds a TypeScript breakpoint past the timeout, and is ready again after a reload', async () => {
+  const handler = join(folder, 'lambda/handlers/credit-invoice.ts');
+  write('bin/app.ts', read('bin/app.ts').replace('entry:', 'receiveTimeoutSeconds: 3, joinMs: 0, entry:'));
+  await using emulator = await start('--inspect 0');
+
+  /** @param listening matches the URL of the process to debug */
+  async function debug(listening: RegExp, pauseMs: number): Promise<void> {
+    using client = await attach(await emulator.printed(listening), handler, 'work.write');
+    const response = run('npx oncehook send stripe invoice.paid');
+    expect(await client.evaluateAtBreakpoint('[event.type, amount].join()')).toBe('invoice.paid,4900');
+    // Sleep in real time to outlast the function timeout. The emulator is a separate process, so its clock cannot be
+    // mocked.
+    await sleep(pauseMs);
+    await client.resume();
+    expect(await response).toContain('processed');
+  }
+
+  await debug(/receive +Debugger listening on (\S+)/, 3500);
+  appendFileSync(handler, "console.log('edited');\n");
+  await debug(/receive +Debugger listening.*receive +Debugger listening on (\S+)/s, 0);
+});

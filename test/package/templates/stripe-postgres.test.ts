@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { projectEnvironment } from '../shell.ts';
+import { mirrorSubscriptions } from './stripe-mirror.ts';
+import { useTemplate } from './template.ts';
+
+const { folder, run, read, addFile } = useTemplate({ flags: '--template stripe-postgres', stack: 'StripePostgres' });
+
+it('limits the database connections of both its worker and its consumer', async () => {
+  await run('CDK_VALIDATION=false CDK_OUTDIR=../limits node bin/app.ts');
+
+  // The concurrency limit of 2 belongs to the history queue's mapping.
+  const limits = read('../limits/StripePostgres.template.json').match(/(?<="MaximumConcurrency": )\d+/g);
+  expect(limits?.toSorted()).toEqual(['2', '5', '5']);
+});
+
+it('rejects Drizzle queries that are not awaited in npm test', async () => {
+  addFile(
+    'lambda/unawaited.ts',
+    `import { db } from './db.ts'; import { revenue } from './schema.ts';
+     export const handler = db.handler(async (_event, work) => {
+       work.tx.delete(revenue);
+       void work.tx.delete(revenue);
+       [1].forEach(async () => await work.tx.delete(revenue));
+       await work.tx.delete(revenue);
+     });`,
+  );
+
+  const failure = await run('npm test').then(() => '', String);
+
+  expect(failure.match(/(?<=unawaited\.ts:)\d+/g)?.toSorted()).toEqual(['3', '4', '5']);
+});
+
+it('fails to start with an error that asks for DATABASE_URL', async () => {
+  await expect(run('npm start -- --port 0')).rejects.toThrow('DATABASE_URL');
+});
+
+it('ends with the same subscription states as Stripe under faults, but not without serialize', {
+  timeout: 600_000,
+}, async () => {
+  const result = await mirrorSubscriptions(folder, projectEnvironment, true);
+
+  expect(result).toMatchObject({ wrong: 0, kills: 6 });
+  expect(result.wrongWithoutSerialize).toBeGreaterThan(0);
+});
