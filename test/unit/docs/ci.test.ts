@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { textOf } from './pages.ts';
 
+const FAULT_RUNS = 'npx vitest run --project faults';
+
 function runCi(args: readonly string[], failing = '') {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-ci-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -18,7 +20,7 @@ function runCi(args: readonly string[], failing = '') {
   }
   const env = { PATH: `${join(folder, '.ci')}:${process.env['PATH']}` };
   const { status, stdout } = spawnSync('bash', [join(folder, '.ci/run'), ...args], { env, encoding: 'utf8' });
-  return { status, steps: stdout.match(/(?<=^== ).+(?=: \d+ s$)/gm) ?? [] };
+  return { status, steps: stdout.match(/(?<=^== ).+(?=: \d+ s, )/gm) ?? [] };
 }
 
 it("the workflow's groups together run every step that .ci/run runs without a name", () => {
@@ -27,8 +29,14 @@ it("the workflow's groups together run every step that .ci/run runs without a na
   const everything = runCi([]);
 
   expect(everything.status).toBe(0);
-  expect(everything.steps.slice(0, 2)).toEqual(['npm ci', 'npm test']);
-  expect([...new Set(groups.flatMap((group) => runCi([group]).steps))]).toEqual(everything.steps);
+  expect(everything.steps).toContain('npm test');
+  expect([...new Set(groups.flatMap((group) => runCi([group]).steps))].toSorted()).toEqual(everything.steps.toSorted());
+});
+
+it('.ci/run installs first, and runs the fault runs last', () => {
+  const { steps } = runCi([]);
+
+  expect([steps[0], steps.at(-1)]).toEqual(['npm ci', FAULT_RUNS]);
 });
 
 it('.ci/run rejects an unknown group before it runs anything', () => {
@@ -36,8 +44,15 @@ it('.ci/run rejects an unknown group before it runs anything', () => {
 });
 
 it.each([
-  ['npm test', ['npm ci']],
-  ['apt-get update -qq', ['npm ci', 'npm test', '.ci/dedup-hit']],
-])('.ci/run stops and fails if "%s" fails', (command, steps) => {
-  expect(runCi([], command)).toEqual({ status: 1, steps });
+  ['apt-get update -qq', 'npm test'],
+  ['npm test', '.ci/dedup-hit'],
+  ['npm run --silent build:package', 'npm run --silent test:postgres'],
+  ['npx vitest run --project slow', FAULT_RUNS],
+  ['npm run --silent test:official-sdks', FAULT_RUNS],
+])('.ci/run fails if "%s" fails, and does not start "%s"', (command, later) => {
+  const { status, steps } = runCi([], command);
+
+  expect(status).toBe(1);
+  expect(runCi([]).steps).toContain(later);
+  expect(steps).not.toContain(later);
 });
