@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -18,12 +18,14 @@ const POLICIES = ['OperatorPolicyArn', 'HistoryPayloadPolicyArn', 'SelfTestPolic
  */
 export function deployedApp(place: DeployTarget, folder: string, stack: string, signingSecret: string) {
   const outdir = mkdtempSync(join(tmpdir(), 'oncehook-deployed-'));
+  const cli = existsSync(join(folder, 'bin/oncehook.cjs')) ? 'bin/oncehook.cjs' : 'node_modules/.bin/oncehook';
   let outputs: Readonly<Record<string, string>> = {};
 
   let operator = place.environment;
 
   async function run(line: string, input = '', user = operator) {
-    const [program = '', ...args] = line.split(' ');
+    // Starting npx costs more than most of these commands do. The tutorial's test runs them with it.
+    const [program = '', ...args] = line.replace(/^npx oncehook /, `node ${cli} `).split(' ');
     const child = spawn(program, args, {
       cwd: folder,
       env: line.startsWith('npx oncehook ') ? user : place.environment,
