@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [quick, slow, package, postgres]
+        group: [quick, slow, package, apps, postgres]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6

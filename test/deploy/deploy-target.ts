@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inject } from 'vitest';
 import { startGuardian } from '../../packages/local/processes/guardian.ts';
+import { tuning } from '../package/users-environment.ts';
 import { freePort } from '../support/free-port.ts';
 import { selfSigned } from '../support/self-signed.ts';
 
@@ -53,12 +54,11 @@ export async function startEmulator(): Promise<DeployTarget> {
 
   const url = `https://localhost:${port}`;
   const environment = {
+    ...tuning,
     PATH: process.env['PATH'],
     HOME: process.env['HOME'],
-    TMPDIR: process.env['TMPDIR'],
     // The CDK caches the account of each access key, and the user's cache may have another account for this one.
     CDK_HOME: join(folder, 'cdk'),
-    NODE_COMPILE_CACHE: join(folder, 'compiled'),
     AWS_ENDPOINT_URL: url,
     // Use an IP address, so that the SDK puts the bucket name in the path. A bucket subdomain would not match the
     // certificate.
