@@ -10,6 +10,7 @@ import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
+import { forDeadLetter } from '../../lambda/core/queue/wait-state.ts';
 import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import type { EventServices, HistoryServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
@@ -106,12 +107,12 @@ function toMessage({
   failures,
   changedAt,
 }: HistoryRecord): QueueMessage {
-  const parked = { reason: parkReason ?? 'receives', lastError: failures?.at(-1)?.error };
+  const wait = forDeadLetter({ reason: parkReason ?? 'receives', lastError: failures?.at(-1)?.error });
   const body = { kind: 'inline', bytes: new Uint8Array() } as const;
   return {
     messageId: `${MESSAGE_ID_PREFIX}${key}`,
     receipt: '',
-    body: encodeEnvelope({ ...splitKey(key), types, receivedAt, itemIndex, headers: {}, body, wait: { parked } }),
+    body: encodeEnvelope({ ...splitKey(key), types, receivedAt, itemIndex, headers: {}, body, wait }),
     receives: 0,
     sentAt: changedAt,
     firstReceivedAt: undefined,

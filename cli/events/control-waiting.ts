@@ -13,6 +13,7 @@
  */
 import { withExpiry } from '../../lambda/core/history/history-record.ts';
 import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
+import { forDeadLetter } from '../../lambda/core/queue/wait-state.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireControl } from '../pause/require-control.ts';
@@ -67,7 +68,7 @@ export const createPark =
       reason: 'operator',
       lastError: lastError && { name: lastError.name, message: lastError.message },
     } as const;
-    const body = await history.toMessage({ ...stored, wait: { parked } });
+    const body = await history.toMessage({ ...stored, wait: forDeadLetter(parked) });
     await (await deployment.queue('eventsDlq')).send({ body, attributes: {}, fifo: undefined });
     // Parking applies to the deliveries received up to its timestamp. The timestamp must therefore not precede the last
     // failure, even if this machine's clock is slow.
