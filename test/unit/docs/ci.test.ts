@@ -8,19 +8,20 @@ import { textOf } from './pages.ts';
 
 const FAULT_RUNS = 'npx vitest run --project faults';
 
-function runCi(args: readonly string[], failing = '') {
+/** @param failure What the command `failing` does. */
+function runCi(args: readonly string[], failing = '', failure = 'exit 1') {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-ci-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, '.ci'));
   writeFileSync(join(folder, '.ci/run'), textOf('.ci/run'));
   // `java` reports no version, so the script always has a package to install.
   for (const name of ['npm', 'npx', 'dedup-hit', 'sudo', 'apt-get', 'java', 'python3']) {
-    const script = `#!/bin/sh\n[ "${name} $*" != '${failing}' ] || exit 1\n${name === 'sudo' ? '"$@"' : ''}`;
+    const script = `#!/bin/sh\n[ "${name} $*" != '${failing}' ] || { ${failure}; }\n${name === 'sudo' ? '"$@"' : ''}`;
     writeFileSync(join(folder, '.ci', name), script, { mode: 0o755 });
   }
   const env = { PATH: `${join(folder, '.ci')}:${process.env['PATH']}` };
   const { status, stdout } = spawnSync('bash', [join(folder, '.ci/run'), ...args], { env, encoding: 'utf8' });
-  return { status, steps: stdout.match(/(?<=^== ).+(?=: \d+ s, )/gm) ?? [] };
+  return { status, stdout, steps: stdout.match(/(?<=^== ).+(?=: \d+ s, )/gm) ?? [] };
 }
 
 it("the workflow's groups together run every step that .ci/run runs without a name", () => {
@@ -40,7 +41,7 @@ it('.ci/run installs first, and runs the fault runs last', () => {
 });
 
 it('.ci/run rejects an unknown group before it runs anything', () => {
-  expect(runCi(['unit'])).toEqual({ status: 2, steps: [] });
+  expect(runCi(['unit'])).toMatchObject({ status: 2, steps: [] });
 });
 
 it.each([
@@ -55,4 +56,10 @@ it.each([
   expect(status).toBe(1);
   expect(runCi([]).steps).toContain(later);
   expect(steps).not.toContain(later);
+});
+
+it('.ci/run prints the output of a step that is still running when it is stopped', () => {
+  const { stdout } = runCi(['quick'], 'npm test', 'echo last words; kill $PPID');
+
+  expect(stdout).toContain('Started: npm test\nlast words');
 });
