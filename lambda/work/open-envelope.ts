@@ -11,6 +11,7 @@ import type { InboundEvent } from '../core/event.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { BodyStore } from '../core/ports.ts';
 import { type Envelope, fromEnvelope, isStored, type UnpackedBody, unpackBody } from '../core/queue/envelope.ts';
+import { encodedType } from '../core/queue/envelope-codec.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
 import { type IdentifiedDelivery, identify } from '../receive/identify.ts';
 import { inflate } from '../receive/inflate.ts';
@@ -98,12 +99,15 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
     const body = tryClone(delivery.events[index]) ?? eventsIn(source, delivery)[index];
     // The preset may have changed how it splits batches, in which case this index points to a different entry.
     const isAnother =
-      itemIndex !== undefined && typesAt(source.provider, envelope.headers, body)[0] !== envelope.types[0];
+      itemIndex !== undefined && !isSameType(typesAt(source.provider, envelope.headers, body)[0], envelope.types[0]);
     return isAnother ? { kind: 'malformed' } : { kind: 'event', event: fromEnvelope(envelope, delivery, body) };
   }
 
   return Object.assign(open, { upgrade });
 }
+
+const isSameType = (found: string | undefined, queued: string): boolean =>
+  found !== undefined && encodedType(found) === encodedType(queued);
 
 /**
  * Clones a cached entry, so that a handler's changes to its body are not visible to the next attempt.

@@ -4,3 +4,7 @@ export function cutText(text: string, max: number): string {
   const endsInside = (text.codePointAt(max - 1) ?? 0) > 0xffff;
   return text.slice(0, endsInside ? max - 1 : max);
 }
+
+/** Like {@link cutText}, but a truncated string ends with `…`, which counts toward `max`. */
+export const shorten = (text: string, max: number): string =>
+  text.length <= max ? text : `${cutText(text, max - 1)}…`;

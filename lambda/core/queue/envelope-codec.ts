@@ -1,3 +1,4 @@
+import { shorten } from '../encoding/cut-text.ts';
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { OncehookError } from '../errors.ts';
 import type { EarlierId } from '../event.ts';
@@ -23,10 +24,16 @@ const unreadable = (what: string): OncehookError =>
 
 const { text: textIn, count: countIn, time: timeIn, optional } = createFieldReader(unreadable);
 
+/**
+ * An event type as an envelope stores it. Unlike a body, a type cannot move to S3, so without a limit a sender could make
+ * a queue message or history item too large to write. The limit is far above any provider's types, and so any rule's key.
+ */
+export const encodedType = (type: string): string => shorten(type, 1000);
+
 /** Serializes an envelope as JSON, with the raw bytes in base64. */
 export function encodeEnvelope(envelope: Envelope): string {
   const { types, body, wait = {} } = envelope;
-  const [type, ...baseTypes] = types;
+  const [type, ...baseTypes] = types.map(encodedType);
   return JSON.stringify({
     v: envelope.decodedOffset === undefined ? VERSION : DECODED_VERSION,
     decodedOffset: envelope.decodedOffset,
