@@ -1,4 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact';
+import { visible } from '../format.ts';
 
 interface Titled {
   readonly title: ComponentChildren;
@@ -54,7 +55,7 @@ export const Table = ({ label, columns, stacks = false, children }: TableProps):
         <tr>
           {columns.map((column) => (
             <th key={column} scope="col">
-              {column}
+              {visible(column)}
             </th>
           ))}
         </tr>
