@@ -16,6 +16,7 @@ import { addSequenceCommand } from './sequence/command.ts';
 import { addStartCommand } from './start/command.ts';
 import { addStatsCommand } from './stats/command.ts';
 import type { Context, ExitCode } from './toolkit/context.ts';
+import { acceptDashedIds } from './toolkit/dashed-ids.ts';
 import { guardFilterFlags } from './toolkit/filter-flags.ts';
 import { addFlagAliases } from './toolkit/flag-aliases.ts';
 
@@ -61,6 +62,7 @@ export function createProgram(base: Context, end: (code: ExitCode) => void): Com
   addPostgresCommand(program, context, end);
   addFlagAliases(program);
   guardFilterFlags(program);
+  acceptDashedIds(program);
   return program;
 }
 

@@ -3,6 +3,7 @@ import { oneLine } from '../lambda/core/user-error.ts';
 import { isExpectedError } from './base/expected-error.ts';
 import { createProgram } from './program.ts';
 import { type Context, EXIT, type ExitCode } from './toolkit/context.ts';
+import { takesId } from './toolkit/dashed-ids.ts';
 
 /**
  * Runs one command and returns its exit code. Expected errors are printed on one line; bugs are thrown.
@@ -40,7 +41,8 @@ To list all commands, use --help.`;
 
 /** Describes invalid arguments without repeating what may be a misplaced secret. */
 function usageError({ code, message }: CommanderError, program: Command): string {
-  const path = commandPath(program, program.args);
+  const commands = commandPath(program, program.args);
+  const path = commands.map((command) => command.name());
   let text = oneLine(message)
     .replace(/^error: /, '')
     .replace(/'(-[^=']*)=.*'/, "'$1'");
@@ -48,10 +50,13 @@ function usageError({ code, message }: CommanderError, program: Command): string
   if (path[0] === 'secret' && code.startsWith('commander.unknown') && !/ '--?[a-z-]{1,16}'($| \()/.test(text)) {
     text = text.replace(/ '.*'/, '');
   }
+  if (code === 'commander.unknownOption' && commands.some(takesId) && !text.includes('Did you mean')) {
+    text += '. If it is an ID, put it last, after --';
+  }
   return `${text.replace(/[.]$/, '')}; see npx oncehook ${[...path, '--help'].join(' ')}`;
 }
 
-function commandPath(parent: Command, [name, ...rest]: readonly string[]): readonly string[] {
+function commandPath(parent: Command, [name, ...rest]: readonly string[]): readonly Command[] {
   const command = parent.commands.find((each) => [each.name(), ...each.aliases()].includes(name ?? ''));
-  return command === undefined ? [] : [command.name(), ...commandPath(command, rest)];
+  return command === undefined ? [] : [command, ...commandPath(command, rest)];
 }

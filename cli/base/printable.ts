@@ -9,5 +9,8 @@ export const printable = (text: string): string =>
 export const shellWord = (text: string): string =>
   /^[\w@%+:,./-][\w@%+:,./#=-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
+/** Whether a word has the form of an option, such as `-h` or `--last=7d`. A random ID that starts with `-` rarely does. */
+export const isOptionLike = (word: string): boolean => /^-[A-Za-z-]*(=|$)/.test(word);
+
 /** A count with its noun: `1 event`, `2 events`. */
 export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
