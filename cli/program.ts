@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { once } from '../lambda/core/once.ts';
+import { recordInvocation } from './base/invocation.ts';
 import { addConsoleCommand } from './console/command.ts';
 import { addDlqCommand } from './dlq/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';
@@ -36,6 +37,10 @@ export function createProgram(base: Context, end: (code: ExitCode) => void): Com
     .version(context.version, '--version', 'print the version')
     .addOption(new Option('--entry <file>', 'module that exports your sources').env('ONCEHOOK_ENTRY'))
     .addHelpText('after', HELP)
+    .hook('preAction', (root, command) => {
+      const entry = root.getOptionValueSource('entry') === 'cli' ? root.getOptionValue('entry') : undefined;
+      recordInvocation({ ...command.opts(), entry });
+    })
     .exitOverride()
     .configureOutput({
       writeOut: (text) => text.trimEnd().split('\n').forEach(terminal.print),

@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { oneLine } from '../lambda/core/user-error.ts';
 import { isExpectedError } from './base/expected-error.ts';
+import { withInvocation } from './base/invocation.ts';
 import { createProgram } from './program.ts';
 import { type Context, EXIT, type ExitCode } from './toolkit/context.ts';
 import { takesId } from './toolkit/dashed-ids.ts';
@@ -21,7 +22,7 @@ export async function run(args: readonly string[], context: Context): Promise<Ex
     code = ended;
   });
   try {
-    await program.parseAsync(args, { from: 'user' });
+    await withInvocation(() => program.parseAsync(args, { from: 'user' }));
     return code;
   } catch (error) {
     if (error instanceof CommanderError) {

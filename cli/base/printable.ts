@@ -1,13 +1,23 @@
 /** Longer than any ID or name that Oncehook stores, so those are never truncated. */
 const MAX_SHOWN_CHARACTERS = 400;
 
+const UNPRINTABLE = /[\p{C}\p{Zl}\p{Zp}]/gu;
+
 /** Makes untrusted text safe for a terminal: truncates it and replaces line breaks and control characters with `?`. */
-export const printable = (text: string): string =>
-  text.slice(0, MAX_SHOWN_CHARACTERS).replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?');
+export const printable = (text: string): string => text.slice(0, MAX_SHOWN_CHARACTERS).replaceAll(UNPRINTABLE, '?');
 
 /** Quotes text for a shell where necessary, since printed IDs get pasted into commands. */
-export const shellWord = (text: string): string =>
-  /^[\w@%+:,./-][\w@%+:,./#=-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+export function shellWord(text: string): string {
+  if (/^[\w@%+:,./-][\w@%+:,./#=-]*$/.test(text)) return text;
+  if (text.search(UNPRINTABLE) < 0) return `'${text.replaceAll("'", "'\\''")}'`;
+  // No argument can contain NUL. Bash would drop the rest of the word, which could then name another event.
+  return `$'${text
+    .replaceAll('\0', '?')
+    .replaceAll(/['\\!]/g, asBytes)
+    .replaceAll(UNPRINTABLE, asBytes)}'`;
+}
+
+const asBytes = (character: string): string => Buffer.from(character).toString('hex').replaceAll(/../g, '\\x$&');
 
 /** Whether a word has the form of an option, such as `-h` or `--last=7d`. A random ID that starts with `-` rarely does. */
 export const isOptionLike = (word: string): boolean => /^-[A-Za-z-]*(=|$)/.test(word);

@@ -1,6 +1,7 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { withoutResidue } from '../base/pasted-text.ts';
+import { suggest } from '../base/suggest.ts';
 import type { EventPage } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { type KnownEvent, summaryOf } from '../records/event-summary.ts';
@@ -65,7 +66,7 @@ async function searchByIdPart(
   const { ids, isComplete } = await findByIdPart(services, part, { ...filter, maxPages: MAX_KEY_PAGES });
   if (ids.length === 0 && !isComplete) {
     throw new UserError(
-      'No event has this exact ID or tag, and there are too many to search for part of an ID. Run: oncehook events show SOURCE ID',
+      `No event has this exact ID or tag, and there are too many to search for part of an ID. Run: ${suggest('events show', 'SOURCE', 'ID')}`,
     );
   }
   return Promise.all(ids.map(({ source, eventId }) => findEvent(services, source, eventId)));

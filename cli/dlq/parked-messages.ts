@@ -7,6 +7,7 @@ import type { Deployment } from '../aws/deployment.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import type { MessageQueue, ParkedMessage, ParkedMessages, QueueDepths } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
@@ -35,7 +36,7 @@ export function describeParked({ deadLetters, outbox, deliveries }: QueueDepths,
   ] as const;
   return queues
     .filter(([queue, count]) => count > 0 && queue !== except)
-    .map(([, count, noun, option]) => `Parked: about ${plural(count, noun)}. See: oncehook dlq list${option}`);
+    .map(([, count, noun, option]) => `Parked: about ${plural(count, noun)}. See: ${suggest(`dlq list${option}`)}`);
 }
 
 /** Points from a list of one dead-letter queue to the others. */

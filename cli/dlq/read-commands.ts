@@ -90,7 +90,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   });
   if (deadLetter === undefined) {
     await pointToWaiting(services, { ...options, id }, terminal);
-    throw noSuchMessage(id);
+    throw noSuchMessage(id, options.queue);
   }
 
   if (options.body !== true) {

@@ -13,6 +13,7 @@ import type { Deployment } from '../aws/deployment.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice, withoutResidue } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { isList, listOfTypes } from '../toolkit/filter-values.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
@@ -136,9 +137,9 @@ const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
 const isEmittedBy = (messageId: string, id: string): boolean =>
   [eventOfMessage(messageId), splitKey(eventOfMessage(messageId)).eventId].includes(id);
 
-export const noSuchMessage = (id: string): UserError =>
+export const noSuchMessage = (id: string, queue: DlqName): UserError =>
   new UserError(
-    `Message not found in the DLQ: ${printable(shellWord(id))}. ${pastedIdAdvice(id) ?? 'Check the ID with dlq list.'} Messages are hidden while another operator reads the queue.`,
+    `Message not found in the DLQ: ${printable(shellWord(id))}. ${pastedIdAdvice(id) ?? `Check the ID with \`${suggest(`dlq list --queue ${queue}`)}\`.`} Messages are hidden while another operator reads the queue.`,
   );
 
 /** Every reason that `dlq list` can show for an event. */
@@ -171,10 +172,13 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
  *
  * @throws UserError if an ID was given, or if the source or park reason is unknown.
  */
-export function explainNoMatch(deployment: Pick<Deployment, 'sourceNames'>, { id, source, because }: DlqChoice): void {
+export function explainNoMatch(
+  deployment: Pick<Deployment, 'sourceNames'>,
+  { id, source, because, queue }: DlqChoice,
+): void {
   requireSourceName(deployment, source);
   if (because !== undefined && !Object.hasOwn(REASONS, because)) {
     throw new UserError(`Unknown reason for --because. Valid reasons: ${Object.keys(REASONS).join(', ')}.`);
   }
-  if (id !== undefined) throw noSuchMessage(id);
+  if (id !== undefined) throw noSuchMessage(id, queue);
 }

@@ -2,11 +2,11 @@ import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { splitKey, summaryOf } from '../records/event-summary.ts';
 import { isOwnSource } from '../records/find-event.ts';
 import { withConsumerStatus } from '../records/messages.ts';
-import { nameOf } from '../records/report.ts';
 import { noteOtherQueues } from './parked-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
 
@@ -45,7 +45,7 @@ async function pointToMessages(
       throw error;
     });
   for (const { id: messageId, topic } of parked) {
-    const command = `oncehook dlq show ${shellWord(messageId)} --queue outbox`;
+    const command = suggest('dlq show --queue outbox', messageId);
     terminal.note(printable(`The event's message ${topic} is parked. See: ${command}`));
   }
   if (parked.length === 0) await noteOtherQueues(deployment, queue, terminal);
@@ -56,21 +56,21 @@ const keyOf = (source: string, id: string): string =>
   inboxKey(source, inboxEventId(id.startsWith(inboxKey(source, '')) ? splitKey(id).eventId : id));
 
 async function hintFor({ deployment, inbox }: EventServices, { id, source }: DlqChoice): Promise<string | undefined> {
-  const advice = (selection: string): string =>
-    `Use \`oncehook events retry ${selection}\` for an attempt now, or \`oncehook events park ${selection}\` to stop the retries.`;
+  const advice = (options: string, ...name: readonly string[]): string =>
+    `Use \`${suggest(`events retry${options}`, ...name)}\` for an attempt now, or \`${suggest(`events park${options}`, ...name)}\` to stop the retries.`;
   if (id === undefined) {
     const matchesSource = (key: string): boolean =>
       source === undefined ? !isOwnSource(splitKey(key).source) : splitKey(key).source === source;
     for await (const keys of inbox.attentionPages('failed')) {
       if (keys.some(matchesSource))
-        return `Events that are waiting for a retry are not in the DLQ. ${advice(source === undefined ? '--all' : `--source ${source}`)}`;
+        return `Events that are waiting for a retry are not in the DLQ. ${advice(source === undefined ? ' --all' : ` --source ${shellWord(source)}`)}`;
     }
     return undefined;
   }
   for (const name of source === undefined ? deployment.sourceNames : [source]) {
     const row = (await inbox.read(keyOf(name, id)))?.row;
     if (row?.status === 'failed')
-      return `This event is waiting for a retry, so it is not in the DLQ. ${advice(nameOf(row))}`;
+      return `This event is waiting for a retry, so it is not in the DLQ. ${advice('', row.source, row.eventId)}`;
   }
   return undefined;
 }

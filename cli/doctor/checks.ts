@@ -5,7 +5,9 @@ import { type DurationMs, days } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
 import type { PauseNote } from '../aws/operator-worker.ts';
+import { ifJson } from '../base/invocation.ts';
 import { plural, printable } from '../base/printable.ts';
+import { suggest, suggestInResult } from '../base/suggest.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { isStopped } from '../pause/pause.ts';
 import { ANY_SECRET } from '../secret/secret-format.ts';
@@ -19,7 +21,7 @@ export const checkSecrets = (lists: SecretLists, names: readonly string[], sourc
   names.map((name) => {
     const check = `secret of ${name}`;
     const secrets = secretsOf(lists, name);
-    const fix = `Run: oncehook secret set ${name}`;
+    const fix = `Run: ${suggestInResult('secret set', name)}`;
     if (secrets === 'broken') return fail(check, `not a list of strings, so every delivery gets 503. ${fix}`);
     if (secrets.length === 0) return fail(check, `not set, so every delivery gets 503. ${fix}`);
     const format = sources.get(name)?.provider.scheme.secret ?? ANY_SECRET;
@@ -45,7 +47,7 @@ export async function checkApiKeys(
     const keys = secretsOf(lists, name);
     if (keys !== 'broken' && keys.length > 0) return ok(check, 'set');
     const problem = keys === 'broken' ? 'not a list of strings' : 'not set';
-    return fail(check, `${problem}, so scheduled reconciliation fails. Run: oncehook secret set ${name}`);
+    return fail(check, `${problem}, so scheduled reconciliation fails. Run: ${suggestInResult('secret set', name)}`);
   });
 }
 
@@ -76,9 +78,13 @@ export const checkMappings = async (
 
 function describePause({ by, reason, at }: PauseNote, state = ''): string {
   const pause = printable(`by ${by} since ${at} (${reason})`);
+  const advice = ifJson(
+    'Run oncehook pause again, or oncehook resume.',
+    `Run \`${suggest('pause --reason TEXT')}\` again, or \`${suggest('resume')}\`.`,
+  );
   return isStopped(state)
-    ? `paused ${pause}. Queued events wait until you run: oncehook resume`
-    : `running, although it was paused ${pause}. A deployment may have enabled it. Run oncehook pause again, or oncehook resume.`;
+    ? `paused ${pause}. Queued events wait until you run: ${suggestInResult('resume')}`
+    : `running, although it was paused ${pause}. A deployment may have enabled it. ${advice}`;
 }
 
 const TABLES: readonly OwnTable[] = ['inbox', 'outbox', 'sequences'];
@@ -126,12 +132,8 @@ export async function checkDeadLetters(
       runCheck(`DLQ of the ${dlq} queue`, async (check) => {
         const depth = await (await deployment.queue(`${dlq}Dlq`)).depth();
         if (depth === 0) return [ok(check, 'empty')];
-        return [
-          warn(
-            check,
-            `about ${plural(depth, 'message')}. Run: oncehook dlq list${dlq === 'events' ? '' : ` --queue ${dlq}`}`,
-          ),
-        ];
+        const list = suggestInResult(dlq === 'events' ? 'dlq list' : `dlq list --queue ${dlq}`);
+        return [warn(check, `about ${plural(depth, 'message')}. Run: ${list}`)];
       }),
     ),
   );

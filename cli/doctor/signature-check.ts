@@ -2,6 +2,7 @@ import { METRICS } from '../../lambda/contract.ts';
 import { type EpochMs, epochMs, hours, toIso } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { DataPoint } from '../aws/metrics.ts';
+import { suggestInResult } from '../base/suggest.ts';
 import { type Finding, fail, ok, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod } from './recent-period.ts';
 
@@ -40,7 +41,7 @@ function judge(
   recentStart: EpochMs,
 ): readonly Finding[] {
   const check = `signatures of ${source}`;
-  const advice = `Compare the provider's secret with: oncehook secret show ${source}`;
+  const advice = `Compare the provider's secret with: ${suggestInResult('secret show', source)}`;
   // A data point's timestamp is the start of its interval, so an interval that began before `recentStart` is not
   // counted.
   const recentWrong = sumFrom(wrong, recentStart);

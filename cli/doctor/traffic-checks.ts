@@ -1,6 +1,7 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
 import { days, type EpochMs, plus } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
+import { suggestInResult } from '../base/suggest.ts';
 import { type Finding, ok, warn } from './check.ts';
 
 /** One instance each of the dispatch and sweep functions. */
@@ -89,6 +90,6 @@ export async function checkEventWarnings(
 ): Promise<readonly Finding[]> {
   const found = await countBySource(deployment, METRICS.eventWarnings, now);
   if (found === '') return [ok(check, `none in ${LOOKBACK_DAYS} days`)];
-  const advice = `Search the logs for ${METRICS.eventWarnings} to find their IDs. For advice, run: oncehook events show ID`;
+  const advice = `Search the logs for ${METRICS.eventWarnings} to find their IDs. For advice, run: ${suggestInResult('events show', 'ID')}`;
   return [warn(check, `events were processed with warnings in the last ${LOOKBACK_DAYS} days (${found}). ${advice}`)];
 }

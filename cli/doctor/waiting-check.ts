@@ -8,6 +8,7 @@ import type { SlotWait } from '../aws/slot-waits.ts';
 import { describeAge } from '../base/describe-age.ts';
 import { groupBy } from '../base/group-by.ts';
 import { plural } from '../base/printable.ts';
+import { suggestInResult } from '../base/suggest.ts';
 import type { Backlog, SourceBacklog } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { type KnownEvent, summaryOf } from '../records/event-summary.ts';
@@ -55,7 +56,8 @@ export async function checkWaiting(
     const isPaced = slotWaits.some((each) => each.source === originalSource(source));
     const state = backlog.sources.find((each) => each.source === source);
     if (state === undefined) {
-      if (outage !== undefined) findings.push(fail(name, `${outage} They are parked. Run: oncehook dlq list`));
+      if (outage !== undefined)
+        findings.push(fail(name, `${outage} They are parked. Run: ${suggestInResult('dlq list')}`));
     } else if (outage !== undefined) findings.push(fail(name, `${outage} Now ${describe(state, now)}`));
     else if (failing.length > 0 || (!isPaced && waiting.some((event) => isOverdue(event, now))))
       findings.push(warn(name, describe(state, now)));

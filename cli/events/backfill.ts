@@ -12,6 +12,7 @@ import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../../lambda/history/backfill-attribute.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, splitKey } from '../records/event-summary.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
@@ -20,14 +21,14 @@ import type { Candidate, Skip } from './bulk.ts';
 
 type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
 
-const SKIPS: Readonly<Record<BackfillVerdict, Skip | undefined>> = {
+const describeSkips = (): Readonly<Record<BackfillVerdict, Skip | undefined>> => ({
   eligible: undefined,
   'no-handler': { why: 'the deployment has no handler for their type', isExpected: true },
   'no-payload': { why: 'no payload is stored', isExpected: true },
   'too-old': {
-    why: 'older than the dedup window. Decide for each one with oncehook events replay, which repeats its writes if it was ever applied',
+    why: `older than the dedup window. Decide for each one with \`${suggest('events replay --reason TEXT', 'ID')}\`, which repeats its writes if it was ever applied`,
   },
-};
+});
 
 /** The type prefix of the test events that `oncehook doctor` sends. They must not reach a wildcard handler. */
 const PROBE_PREFIX = 'oncehook.doctor';
@@ -43,11 +44,12 @@ export async function* planBackfill(
   window: DedupWindow,
 ): AsyncIterable<Candidate<RecordedEvent>> {
   const sources = await deployedSources(services.deployment);
+  const skips = describeSkips();
   for await (const { events } of searchHistory(services, { ...filter, status: 'ignored', oldestFirst: true })) {
     for (const event of events) {
       const { record } = event;
       if (record.types[0].startsWith(PROBE_PREFIX)) continue;
-      yield { event, skip: SKIPS[verdictOf(record, sources, window, services.clock.now())] };
+      yield { event, skip: skips[verdictOf(record, sources, window, services.clock.now())] };
     }
   }
 }

@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander';
 import type { Sources } from '../../lambda/authoring/source.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { changedMeanwhile } from '../inbox/clear.ts';
 import { isStopped } from '../pause/pause.ts';
 import {
@@ -119,13 +120,13 @@ async function replayMany(decision: AuditInfo, options: CorrectionOptions, conte
   const checks = { sources, isSuperseded: createIsSuperseded(services, context) };
   const selection = selectionOf(filter, (each) => selectReplayable(services, checks, each));
   const act = (event: RecordedEvent) => replaySelected(services, event, decision);
-  return run({ verb: 'Replay', selection, act, consequences: WRITES_REPEAT }, services, sources, options, context);
+  return run({ verb: 'Replay', selection, act, consequences: writesRepeat() }, services, sources, options, context);
 }
 
-const WRITES_REPEAT = [
+const writesRepeat = (): readonly string[] => [
   'These events were APPLIED. Every write that they made will be made AGAIN, so a credit or an insert is doubled.',
   'Steps keep their idempotency keys and messages their IDs, so corrected ones are dropped as duplicates. A route gets a new Idempotency-Key.',
-  'A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: oncehook events repair',
+  `A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: ${suggest('events repair --release RELEASE', 'NAME')}`,
 ];
 
 async function open(
@@ -155,7 +156,7 @@ async function run(
   );
   for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
   if (isStopped(await (await deployment.worker()).state()))
-    terminal.note('The worker is paused, so the events will run after: oncehook resume');
+    terminal.note(`The worker is paused, so the events will run after: ${suggest('resume')}`);
   const missed = { why: 'No longer selected', isExpected: true } as const;
   const code = await previewAndRun({ ...plan, kind: 'queued', missed }, options, context);
   return unrecorded.length === 0 ? code : EXIT.unexpected;

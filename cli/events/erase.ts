@@ -1,5 +1,6 @@
 import { type HistoryRecord, newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { days, plus } from '../../lambda/core/time.ts';
+import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import type { KnownEvent } from '../records/event-summary.ts';
 import { searchHistory } from '../records/search-history.ts';
@@ -15,7 +16,7 @@ export const unerasableLocations = (isByTag: boolean): readonly string[] => [
   'results, steps and last errors in inbox rows, and outbox messages',
   "`serialize` and `order` keys, in the sequences table and PostgreSQL's oncehook_sequences table",
   "results and messages in PostgreSQL's oncehook_events table",
-  'queue messages and their large bodies. Remove parked ones with: oncehook dlq discard',
+  `queue messages and their large bodies. Remove parked ones with: ${suggest('dlq discard --id ID --reason TEXT')}`,
   'logs, backups, exported files and whatever your handlers stored',
 ];
 

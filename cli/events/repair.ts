@@ -12,6 +12,7 @@ import { newRecord } from '../../lambda/core/history/history-record.ts';
 import { once } from '../../lambda/core/once.ts';
 import { repairKey, repairSource, toRepairEnvelope } from '../../lambda/core/repair.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, type RecordedEvent, splitKey, statusOf } from '../records/event-summary.ts';
 import { readRepairs } from '../records/find-repairs.ts';
@@ -60,7 +61,7 @@ function skipOfRepair(repair: KnownEvent | undefined): Skip | undefined {
     case 'discarded':
       return { why: 'their repair was discarded', isExpected: true };
     case 'parked':
-      return { why: 'their repair is parked. See why with: oncehook dlq list' };
+      return { why: `their repair is parked. See why with: ${suggest('dlq list')}` };
     default:
       return repair.inbox === undefined || repair.inbox.row.status === 'cleared'
         ? undefined

@@ -5,22 +5,24 @@
  */
 
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { FOR_REPLAY } from '../../lambda/core/queue/wait-state.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
-import { effectsOfRerun, ORDERED_REPLAY, requireClearable, tryClear } from '../inbox/clear.ts';
+import { suggest } from '../base/suggest.ts';
+import { effectsOfRerun, ORDERED_REPLAY, requireClearable, suggestRedrive, tryClear } from '../inbox/clear.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type KnownEvent, type RecordedEvent, statusOf } from '../records/event-summary.ts';
+import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../records/event-summary.ts';
 import type { RepairSummary } from '../records/find-repairs.ts';
 import { markQueued } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import { NO_PAYLOAD } from './select-applied.ts';
 
-const WAITING =
-  'This event is waiting for a retry. To hurry waiting events, use `oncehook events retry`: a replay applies an event again if its retry has just succeeded.';
+const describeWaiting = ({ source, eventId }: InboxRow): string =>
+  `This event is waiting for a retry. To hurry it, use \`${suggest('events retry', source, eventId)}\`: a replay applies an event again if its retry has just succeeded.`;
 
 /** @returns what the operator must know before confirming. @throws UserError if the event cannot be replayed. */
 export function checkReplay(
@@ -34,7 +36,9 @@ export function checkReplay(
     throw new UserError('This event was discarded and cannot be replayed. To apply it, have the provider resend it.');
   }
   if (record?.itemIndex === 'all') {
-    throw new UserError('This is a whole batch. Replay its events individually, or use: oncehook dlq redrive');
+    throw new UserError(
+      `This is a whole batch. Replay its events individually, or use: ${suggestRedrive(summaryOf(event))}`,
+    );
   }
   const repaired = repairs.flatMap(describeRepair);
   if (inbox === undefined) {
@@ -45,7 +49,7 @@ export function checkReplay(
   }
   if (inbox.row.status !== 'cleared') requireClearable(inbox, now);
   const isWaiting = statusOf(event) === 'failed';
-  return [...effectsOfRerun(inbox, hasOrder), ...(isWaiting ? [WAITING] : []), ...repaired];
+  return [...effectsOfRerun(inbox, hasOrder), ...(isWaiting ? [describeWaiting(inbox.row)] : []), ...repaired];
 }
 
 function describeRepair({ name, status }: RepairSummary): readonly string[] {

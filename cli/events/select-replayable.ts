@@ -3,6 +3,7 @@ import type { Sources } from '../../lambda/authoring/source.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
 import { findRepairs, keysOf } from '../records/find-repairs.ts';
@@ -34,7 +35,7 @@ export async function* selectReplayable(
     if (isProcessed && keysOf(event).some((key) => repaired.has(key)))
       return { why: 'they have a repair', isExpected: true };
     if (statusOf(event) === 'discarded') return { why: 'their replay was discarded', isExpected: true };
-    if (statusOf(event) === 'parked') return { why: 'their replay is parked. See why with: oncehook dlq list' };
+    if (statusOf(event) === 'parked') return { why: `their replay is parked. See why with: ${suggest('dlq list')}` };
     if (!isProcessed && inbox.row.status !== 'cleared')
       return { why: 'their replay is running, or waiting for a retry', isExpected: true };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))

@@ -1,8 +1,10 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
 import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
 import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { ifJson } from '../base/invocation.ts';
+import { suggestRedrive } from '../inbox/clear.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type KnownEvent, splitKey, statusOf } from '../records/event-summary.ts';
+import { type KnownEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
 import { isOwnSource } from '../records/find-event.ts';
 import { type EventFilter, matches, searchHistory } from '../records/search-history.ts';
 
@@ -42,11 +44,18 @@ export async function* selectWaiting(services: HistoryServices, given: EventFilt
   }
 }
 
-/** Why an event cannot be retried or parked, or `undefined` if it can. */
-export function obstacleOf(event: KnownEvent): string | undefined {
+/**
+ * Why an event cannot be retried or parked, or `undefined` if it can.
+ *
+ * @param use A `result` is also printed by `--json`, unlike a `preview`.
+ */
+export function obstacleOf(event: KnownEvent, use: 'preview' | 'result' = 'result'): string | undefined {
   const status = statusOf(event);
   if (event.inbox?.row.source === OUTBOX_SOURCE) return 'it is an outbox message, which only the consumer retries';
-  if (status === 'parked') return 'it is parked. To retry it, use: oncehook dlq redrive';
+  if (status === 'parked') {
+    const redrive = suggestRedrive(summaryOf(event));
+    return `it is parked. To retry it, use: ${use === 'result' ? ifJson('oncehook dlq redrive', redrive) : redrive}`;
+  }
   if (status === 'claimed') return 'an attempt is running, or crashed and will be retried';
   if (status === 'queued') return 'it is queued for an attempt';
   if (status !== 'failed') return `it is not waiting; its status is ${status}`;

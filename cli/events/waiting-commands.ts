@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { suggest } from '../base/suggest.ts';
 import { isStopped } from '../pause/pause.ts';
 import {
   type EventName,
@@ -48,7 +49,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
       const name = eventNameOf(first, second);
       const services = await open('retry', name, options, context);
       if (isStopped(await (await services.deployment.worker()).state()))
-        context.terminal.note('The worker is paused, so the attempts will run after: oncehook resume');
+        context.terminal.note(`The worker is paused, so the attempts will run after: ${suggest('resume')}`);
       const selection = await select(services, name, options);
       const act = createRetry(services);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
@@ -109,7 +110,7 @@ async function select(
 }
 
 function candidateOf(event: KnownEvent): Candidate {
-  const why = obstacleOf(event);
+  const why = obstacleOf(event, 'preview');
   return { event, skip: why === undefined ? undefined : { why } };
 }
 

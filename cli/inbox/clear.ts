@@ -10,6 +10,7 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
+import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
@@ -19,7 +20,9 @@ import { isRepairSource } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { printable } from '../base/printable.ts';
+import { ifJson } from '../base/invocation.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { earlierApplication } from '../records/row-report.ts';
 import { earlierRequestNotes } from '../records/sequence-report.ts';
 import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
@@ -77,10 +80,16 @@ export function effectsOfRerun(record: InboxRecord, hasOrder: boolean): readonly
 function effectOnRoute(row: InboxRow): string {
   if (isFinished(row)) return 'The route gets a new Idempotency-Key, and db.route runs it again.';
   if (row.unconfirmed !== undefined)
-    return 'The event is unconfirmed, so it will be parked again. To send it, use: oncehook dlq redrive --process-unconfirmed';
+    return `The event is unconfirmed, so it will be parked again. To send it, use: ${suggestRedrive(row, ' --process-unconfirmed')}`;
   return row.isUnsent === true
     ? 'The event has never been sent to the route.'
     : 'The application may have applied it. Only db.route prevents a second effect, and only for 30 days.';
+}
+
+/** The command that redrives one parked event, or the message of a consumer's row. */
+export function suggestRedrive({ source, eventId }: Pick<InboxRow, 'source' | 'eventId'>, options = ''): string {
+  const [id, queue] = source === OUTBOX_SOURCE ? [eventId, ' --queue outbox'] : [inboxKey(source, eventId), ''];
+  return suggest(`dlq redrive --id ${shellWord(id)}${queue}${options}`);
 }
 
 /** The warning shown before an ordered event is replayed. */
@@ -88,7 +97,7 @@ export const ORDERED_REPLAY =
   'Its rule has order: if its resource has a newer event, it will be superseded and write NOTHING. Do not undo its writes; replay the newest event.';
 
 function statusConsequence(
-  { status, attempts, appliedAs }: InboxRow,
+  { source, eventId, status, attempts, appliedAs }: InboxRow,
   processedAt: string | undefined,
   hasOrder: boolean,
 ): readonly string[] {
@@ -100,14 +109,14 @@ function statusConsequence(
     case 'superseded':
       return appliedAs === undefined
         ? [
-            'A newer event for the same resource holds the sequence, so this one will be superseded again, unless you have run: oncehook sequence reset',
+            `A newer event for the same resource holds the sequence, so this one will be superseded again, unless you have run: ${suggest('sequence reset --reason TEXT', source, eventId)}`,
           ]
         : [
             `The same change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +
-              'alsoOnce name: oncehook inbox clear also: NAME',
+              `alsoOnce name: ${suggest('inbox clear --reason TEXT', ALSO_SOURCE, 'NAME')}`,
           ];
     case 'parked':
-      return ['The event is parked. To retry it without the provider, use: oncehook dlq redrive'];
+      return [`The event is parked. To retry it without the provider, use: ${suggestRedrive({ source, eventId })}`];
     case 'failed':
       return [`The event can already be retried. Its ${attempts} attempts will no longer count.`];
     case 'claimed':
@@ -157,14 +166,19 @@ export function redeliveryAdvice(
   eventId: string,
 ): string {
   if (source === ALSO_SOURCE) return 'clear the event that should be applied under this name, then have it resent';
-  if (typeof source === 'string')
-    return 'redrive its message with oncehook dlq redrive --queue outbox, or dispatch it again';
-  if (isRepairSource(source.name)) return 'run oncehook events repair again, with the same selection';
+  if (typeof source === 'string') {
+    const redrive = ifJson('oncehook dlq redrive --queue outbox', `\`${suggestRedrive({ source, eventId })}\``);
+    return `redrive its message with ${redrive}, or dispatch it again`;
+  }
+  if (isRepairSource(source.name)) {
+    const repair = ifJson('oncehook events repair', `\`${suggest('events repair --release RELEASE', 'NAME')}\``);
+    return `run ${repair} again, with the same selection`;
+  }
   switch (source.provider.name) {
     // https://docs.stripe.com/webhooks/process-undelivered-events, https://docs.stripe.com/cli/events/resend
     case 'stripe':
       return (
-        `stripe events resend ${eventId} --webhook-endpoint=we_…, or in the Dashboard: Developers, Events, the event, ` +
+        `stripe events resend ${ifJson(eventId, shellWord(eventId))} --webhook-endpoint=we_…, or in the Dashboard: Developers, Events, the event, ` +
         'Resend. Resends end after 15 days (Dashboard) and 30 days (CLI)'
       );
     // https://docs.github.com/en/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks

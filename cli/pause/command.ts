@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { suggest } from '../base/suggest.ts';
 import { asJsonLine } from '../records/report.ts';
 import { requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
@@ -50,7 +51,7 @@ async function pause(options: PauseOptions, context: Context): Promise<ExitCode>
     await clock.sleep(running);
   }
   const hasEnded = options.wait || running === 0;
-  const text = `Paused. ${hasEnded ? 'The worker is running no attempts.' : stillRunning} To continue, run: oncehook resume`;
+  const text = `Paused. ${hasEnded ? 'The worker is running no attempts.' : stillRunning} To continue, run: ${suggest('resume')}`;
   terminal.print(options.json === true ? asJsonLine({ kind: 'paused', ...decision, hasEnded }) : text);
   return EXIT.done;
 }

@@ -9,6 +9,7 @@ import { openProvider } from '../../lambda/reconcile/provider-client.ts';
 import { type Reconciled, reconcile } from '../../lambda/reconcile/reconcile.ts';
 import { withoutResidue } from '../base/pasted-text.ts';
 import { plural } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { requireIdentifyingSource } from '../toolkit/deployed-sources.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
@@ -134,7 +135,7 @@ const isSettled = ({ counts, gaps }: Reconciled): boolean =>
 
 function* adviceOf({ counts, backfillable }: Reconciled, includeUnconfirmed: boolean): Iterable<string> {
   if (backfillable > 0)
-    yield `A handler now exists for ${plural(backfillable, 'ignored event')}. See: oncehook events backfill`;
+    yield `A handler now exists for ${plural(backfillable, 'ignored event')}. See: ${suggest('events backfill')}`;
   if (counts.has('unconfirmed') && !includeUnconfirmed) {
     yield 'Unconfirmed events may have been applied already. Check your data before using --resend --include-unconfirmed.';
   }

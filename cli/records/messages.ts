@@ -1,6 +1,8 @@
 /** Finds out what became of an event's messages. Its inbox row lists their topics, so this needs no history. */
 import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { ifJson } from '../base/invocation.ts';
+import { suggest } from '../base/suggest.ts';
 import type { EventMessage } from '../base/views.ts';
 import type { EventServices } from './event-services.ts';
 import type { EventDetail, EventSummary } from './event-summary.ts';
@@ -74,9 +76,10 @@ function noteReplay({ timeline, processedAt }: EventDetail, message: EventMessag
 async function locate({ deployment }: EventServices, message: EventMessage): Promise<EventMessage> {
   const row = await (await deployment.outbox()).read(message.id);
   if (row === undefined) return { ...message, status: 'dispatched', note: await describeReader(deployment) };
+  const advice = ifJson('See oncehook outbox pending.', `See: ${suggest('outbox pending')}`);
   return row.kind === 'pending' && row.message.state !== 'stuck'
     ? { ...message, status: 'pending', note: 'It has not been sent to the outbox queue yet.' }
-    : { ...message, status: 'stuck', note: 'It could not be sent to the outbox queue. See oncehook outbox pending.' };
+    : { ...message, status: 'stuck', note: `It could not be sent to the outbox queue. ${advice}` };
 }
 
 async function describeReader(deployment: EventServices['deployment']): Promise<string> {

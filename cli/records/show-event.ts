@@ -8,7 +8,8 @@ import { inflate } from '../../lambda/receive/inflate.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice } from '../base/pasted-text.ts';
-import { printable } from '../base/printable.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { type EventServices, requireHistory } from './event-services.ts';
 import { type KnownEvent, summaryOf } from './event-summary.ts';
 import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
@@ -57,10 +58,11 @@ export async function requireEvent(services: EventServices, source: string, even
     .filter((each) => each !== undefined)
     .filter((each) => summaryOf(each).type !== eventId);
   if (events.length > 1) throw severalMatches(events.map((each) => summaryOf(each).eventId));
-  if (!isComplete) throw notFound(`To scan the whole inbox for its full ID, run: oncehook inbox show ${source} ID`);
+  if (!isComplete)
+    throw notFound(`To scan the whole inbox for its full ID, run: ${suggest('inbox show', source, eventId)}`);
   if (events[0] !== undefined) return events[0];
   throw notFound(
-    `It was never received or has expired. Look for its exact ID with: oncehook events list --source ${source}`,
+    `It was never received or has expired. Look for its exact ID with: ${suggest(`events list --source ${shellWord(source)}`)}`,
   );
 }
 
@@ -115,7 +117,8 @@ export async function readPayload(
 }
 
 /** @throws UserError that explains why there is no payload. */
-export async function requireStored(services: EventServices, { record }: KnownEvent): Promise<StoredEvent> {
+export async function requireStored(services: EventServices, event: KnownEvent): Promise<StoredEvent> {
+  const { record } = event;
   const { history } = requireHistory(services);
   if (record?.erased !== undefined) throw new UserError(`The payload was erased by ${printable(record.erased.by)}.`);
   const stored = record === undefined ? undefined : await history.load(record);
@@ -127,7 +130,7 @@ export async function requireStored(services: EventServices, { record }: KnownEv
   }
   throw new UserError(
     'History has no payload for this event. It expired, arrived while history was off, or is still being written. ' +
-      'If the event is parked, try: oncehook dlq show ID --body',
+      `If the event is parked, try: ${suggest('dlq show --body', summaryOf(event).key)}`,
   );
 }
 

@@ -3,6 +3,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import { targetOfSecretName } from '../../lambda/core/outbox/target.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
+import { suggest } from '../base/suggest.ts';
 import { decodeSecretLists, encodeSecretLists, type SourceSecrets, secretsOf, withSecrets } from './secret-lists.ts';
 
 /** A source's secrets after a change. */
@@ -36,7 +37,7 @@ export async function changeSecrets(
       return { secrets, warning: `Stored, but the check for concurrent changes failed: ${result.reason}` };
     case 'raced':
       throw new UserError(
-        `The secrets were changed concurrently, so one change may be lost. Check with oncehook secret show ${source} and repeat it.`,
+        `The secrets were changed concurrently, so one change may be lost. Check with \`${suggest('secret show', source)}\` and repeat it.`,
       );
     default:
       return assertNever(result);
@@ -55,7 +56,7 @@ function decodeOrEmpty(seen: Parameters<typeof decodeSecretLists>[0]) {
 export function requireList(secrets: SourceSecrets, source: string): readonly string[] {
   if (secrets !== 'broken') return secrets;
   throw new UserError(
-    `The stored value for ${source} is not a list of strings. Replace it: oncehook secret set ${source}`,
+    `The stored value for ${source} is not a list of strings. Replace it: ${suggest('secret set', source)}`,
   );
 }
 
@@ -91,7 +92,7 @@ export async function addSecret(store: SigningSecretStore, source: string, secre
     if (before.includes(secret)) throw new UserError(`${source} already has this secret. Nothing was changed.`);
     if (before.length >= MAX_SECRETS) {
       throw new UserError(
-        `${source} already has ${before.length} secrets. Remove the previous one first: oncehook secret drop ${source}. If the two belong to different endpoints, give each endpoint its own source instead.`,
+        `${source} already has ${before.length} secrets. Remove the previous one first, with \`${suggest('secret drop', source)}\`. If the two belong to different endpoints, give each endpoint its own source instead.`,
       );
     }
     return [secret, ...before];

@@ -5,6 +5,7 @@ import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import { readBody } from '../../lambda/receive/parse-body.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
 import { knownSource } from '../base/known-source.ts';
+import { suggest } from '../base/suggest.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { describeProblem, readSecret } from '../toolkit/new-secret.ts';
 import { wholeNumber } from '../toolkit/options.ts';
@@ -118,8 +119,7 @@ async function runSend(
   if (type === undefined) {
     if (file !== undefined && readBody(source.provider, file) === undefined)
       throw new UserError(`The file ${describeInvalidJson(file)}.`);
-    const flag = options.file === undefined ? '' : ' --file BODY';
-    throw new UserError(`Missing event type. Run: oncehook send ${source.name} TYPE${flag}`);
+    throw new UserError(`Missing event type. Run the command again with the type after ${source.name}.`);
   }
   const { headers, notes: headerNotes } = withoutFraming(options.header);
   const delivery = await prepareDelivery({
@@ -159,7 +159,7 @@ async function runSend(
   report.end();
   for (const name of replaced)
     terminal.note(`note: --header replaces ${name}, which signing sets, so the signature may not match.`);
-  const explanation = first === undefined ? undefined : explainResponse(first, plan, clock.now());
+  const explanation = first === undefined ? undefined : explainResponse(first, plan, target.isLocal, clock.now());
   if (explanation !== undefined) terminal.note(`note: ${explanation}`);
   if (queued > 1 && source.provider.unnamed !== 'delivery')
     terminal.note(`note: ${queuedNote(source, delivery.eventId, target)}`);
@@ -175,8 +175,7 @@ async function runSend(
  */
 function queuedNote({ name }: SignableSource, eventId: string | undefined, { isLocal }: Target): string {
   const log = isLocal ? "the emulator's log" : "the work function's log";
-  const command =
-    eventId === undefined || /[^\w.:-]/.test(eventId) ? '' : `, or run: npx oncehook inbox show ${name} ${eventId}`;
+  const command = eventId === undefined ? '' : `, or run: ${suggest('inbox show', name, eventId)}`;
   return `${name} queues every delivery, and the worker drops the duplicates. See ${log}${isLocal ? command : ''}`;
 }
 

@@ -1,4 +1,5 @@
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import { suggest } from '../base/suggest.ts';
 import { predictEvents } from './predict-events.ts';
 import type { DeliveryResponse } from './response.ts';
 import type { SendPlan } from './send.ts';
@@ -7,12 +8,13 @@ import type { SendPlan } from './send.ts';
 export function explainResponse(
   { status, outcome }: DeliveryResponse,
   { url, source, delivery, tamper }: SendPlan,
+  isLocal: boolean,
   now: EpochMs,
 ): string | undefined {
   if (status === 404 && new URL(url).pathname.endsWith('/'))
     return 'Routes match exactly. Remove the trailing slash from the URL.';
   if (status === 401 && !tamper)
-    return `The signature was rejected. Check the secret: oncehook secret show ${source.name}`;
+    return `The signature was rejected. Check the secret: ${suggest(isLocal ? 'secret show' : 'secret show --stack NAME', source.name)}`;
   if (outcome !== 'malformed' && outcome !== 'expired') return undefined;
   const { events, problem } = predictEvents(source, delivery, now);
   if (outcome === 'malformed') return `The event was rejected: ${problem ?? "see the receiver's log"}.`;

@@ -6,6 +6,7 @@ import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { printable } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
 import { openEventServices } from '../records/event-services.ts';
 import { summaryOf } from '../records/event-summary.ts';
@@ -90,7 +91,8 @@ async function reset(named: EventName, options: AuditOptions, context: Context):
   const sequences = await deployment.sequences();
   const planned = await planReset(sequences, record);
 
-  const name = nameOf(summaryOf(event));
+  const { source, eventId } = summaryOf(event);
+  const name = nameOf({ source, eventId });
   for (const each of supersessionsOf(record)) terminal.note(`${name}: ${printable(describeSupersession(each))}`);
   for (const line of record ? earlierRequestNotes(record.row, record.row.store === 'forward') : []) terminal.note(line);
   const question = 'This event and any with a higher number can then overwrite the current state. Reset?';
@@ -110,6 +112,6 @@ async function reset(named: EventName, options: AuditOptions, context: Context):
   }
   for (const line of record === undefined ? [] : earlierApplication(record)) terminal.note(line);
   const command = services.history === undefined ? 'inbox clear' : 'events replay';
-  terminal.note(`To apply this event, run: oncehook ${command} ${name} --reason TEXT`);
+  terminal.note(`To apply this event, run: ${suggest(`${command} --reason TEXT`, source, eventId)}`);
   return EXIT.done;
 }

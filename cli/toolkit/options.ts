@@ -8,6 +8,7 @@ import {
   describeTarget,
   type SessionOptions,
 } from '../aws/deployment-target.ts';
+import { recordInvocation } from '../base/invocation.ts';
 import type { Context } from './context.ts';
 
 /** Options of every command that targets a deployment. */
@@ -50,7 +51,11 @@ export async function resolveTarget(options: TargetOptions, context: TargetConte
     if (stack === undefined && options[flag] !== undefined) throw new UserError(`--${flag} requires --stack NAME.`);
   }
   const target = chooseDeploymentTarget(stack, region, stack === undefined ? context.readLocalState() : undefined);
-  return target.kind === 'local' ? target : { ...target, session: await context.openSession?.(options) };
+  if (target.kind === 'local') return target;
+  const session = await context.openSession?.(options);
+  // These may come from variables that were set for this command only, which a pasted command would not have.
+  if (session !== undefined) recordInvocation({ region: session.region, profile: session.profile });
+  return { ...target, session };
 }
 
 /** Opens a deployment and prints its name to standard error, even if opening it fails. */

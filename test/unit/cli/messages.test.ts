@@ -117,7 +117,7 @@ describe('with a parked message', () => {
     const { consume, failDelivery, run } = await aReceipt({ hasDeliveries: true });
     await consume(bounce);
     for (const target of ['crm', 'erp']) failDelivery(target);
-    const counts = /about 1 outbox message.* --queue outbox\n.*about 2 outbound webhooks.* --queue deliveries$/;
+    const counts = /about 1 outbox message.* --queue outbox .*\n.*about 2 outbound webhooks.* --queue deliveries /;
 
     expect((await run('stats')).printed).toMatch(counts);
     expect(JSON.parse((await run('stats --json')).printed).parked).toEqual({

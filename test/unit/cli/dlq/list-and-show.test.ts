@@ -92,7 +92,7 @@ describe('dlq list', () => {
 
     expect(noted.slice(-2)).toEqual([
       'No messages are visible in the DLQ of the outbox queue.',
-      'Parked: about 1 event. See: oncehook dlq list',
+      'Parked: about 1 event. See: npx oncehook dlq list --stack Oncehook-test',
     ]);
   });
 

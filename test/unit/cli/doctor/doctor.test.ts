@@ -90,7 +90,7 @@ describe('doctor', () => {
 
     const refused = (problem: string) => [
       expect.stringMatching(
-        new RegExp(`^fail {2}API key of stripe: ${problem}, .*: oncehook secret set reconcile:stripe$`),
+        new RegExp(`^fail {2}API key of stripe: ${problem}, .*: npx oncehook secret set reconcile:stripe `),
       ),
     ];
 

@@ -72,6 +72,6 @@ it('send points out a trailing slash after a 404', async () => {
   expect(operator.noted).toEqual([expect.stringContaining('trailing slash')]);
 });
 
-it('send suggests a command that includes --file if the file was given without an event type', async () => {
-  expect((await send(stripeEvent(), 'stripe')).notes).toContain('oncehook send stripe TYPE --file BODY');
+it('send says where the event type goes if a file was given without one', async () => {
+  expect((await send(stripeEvent(), 'stripe')).notes).toContain('with the type after stripe');
 });

@@ -1,0 +1,32 @@
+/** Builds the commands that hints and errors suggest. Finished text is never rewritten, because it may quote user data. */
+import { ifJson, invocation } from './invocation.ts';
+import { isOptionLike, shellWord } from './printable.ts';
+
+/**
+ * A command line that works when it is pasted into a shell, and that reaches the target of the running command. End the
+ * line with it or enclose it in backticks, so that no punctuation is copied with it.
+ *
+ * @param command The subcommand, then any options, such as `dlq show --queue outbox`. It is not quoted.
+ * @param operands Its arguments, unquoted.
+ */
+export function suggest(command: string, ...operands: readonly string[]): string {
+  const [name, ...own] = command.split(/ (?=--)/);
+  const options = [...own, ...targetOptions()];
+  const words = operands.map(shellWord);
+  const rest = operands.some(isOptionLike) ? [...options, '--', ...words] : [...words, ...options];
+  return ['npx oncehook', name, ...rest].join(' ');
+}
+
+/** Like {@link suggest}, for a result that `--json` also prints. There, the command is only named. */
+export const suggestInResult = (command: string, ...operands: readonly string[]): string =>
+  ifJson(['oncehook', command, ...operands].join(' '), suggest(command, ...operands));
+
+function targetOptions(): readonly string[] {
+  const { stack, secretId, local, region, profile, proxy, entry } = invocation();
+  // A proxy's credentials must not be printed.
+  const values = { stack, 'secret-id': secretId, region, profile, proxy: proxy?.includes('@') ? 'URL' : proxy, entry };
+  return [
+    ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${shellWord(value)}`)),
+    ...(local === true ? ['--local'] : []),
+  ];
+}
