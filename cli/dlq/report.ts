@@ -2,7 +2,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
-import { printable, shellWord } from '../base/printable.ts';
+import { abridged, printable, shellWord } from '../base/printable.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 
@@ -63,7 +63,7 @@ export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(1
 export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: FailureSummary): string {
   const { message, reason, types } = deadLetter;
   const since = (iso(message.sentAt) ?? '-').padEnd(24);
-  const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${types[0]})`;
+  const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${abridged(types[0] ?? '')})`;
   const error = deadLetter.kind === 'event' ? deadLetter.envelope.wait?.parked?.lastError : consumerError;
   const shownError = error === undefined ? '' : `  ${error.name}: ${error.message}`;
   return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${shownError}`);

@@ -6,7 +6,7 @@ import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
 import type { PauseNote } from '../aws/operator-worker.ts';
 import { ifJson } from '../base/invocation.ts';
-import { plural, printable } from '../base/printable.ts';
+import { plural, printableInResult } from '../base/printable.ts';
 import { suggest, suggestInResult } from '../base/suggest.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { isStopped } from '../pause/pause.ts';
@@ -77,7 +77,7 @@ export const checkMappings = async (
   });
 
 function describePause({ by, reason, at }: PauseNote, state = ''): string {
-  const pause = printable(`by ${by} since ${at} (${reason})`);
+  const pause = printableInResult(`by ${by} since ${at} (${reason})`);
   const advice = ifJson(
     'Run oncehook pause again, or oncehook resume.',
     `Run \`${suggest('pause --reason TEXT')}\` again, or \`${suggest('resume')}\`.`,

@@ -7,7 +7,7 @@ import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { residueOf } from '../base/pasted-text.ts';
-import { printable, shellWord } from '../base/printable.ts';
+import { printable, printableInResult, shellWord } from '../base/printable.ts';
 import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
 import { openEventServices } from '../records/event-services.ts';
 import { summaryOf } from '../records/event-summary.ts';
@@ -216,7 +216,7 @@ async function clear(named: EventName, options: ClearOptions, context: Context):
   await confirm(terminal, `Clear ${name}?`, options.yes === true);
   const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
 
-  const redeliver = printable(redeliveryAdvice(source, record.row.eventId));
+  const redeliver = printableInResult(redeliveryAdvice(source, record.row.eventId));
   if (options.json === true) {
     const { source: of, eventId: id } = record.row;
     terminal.print(JSON.stringify({ kind: 'cleared', source: of, eventId: id, ...entry, redeliver }));

@@ -2,7 +2,7 @@ import { days, hours, toIso } from '../../lambda/core/time.ts';
 import type { Period } from '../../lambda/providers/engine/provider-api.ts';
 import { RECONCILE_STATUSES } from '../../lambda/reconcile/event-status.ts';
 import type { Reconciled, Unapplied } from '../../lambda/reconcile/reconcile.ts';
-import { printable, shellWord } from '../base/printable.ts';
+import { abridged, printable, shellWord } from '../base/printable.ts';
 
 /** The scope of a report. */
 export interface Subject {
@@ -30,14 +30,16 @@ export function reconciledAsText(
     `${source}, last ${lengthOf(period)}: ${[`${number(sent)} sent`, ...parts].join(', ')}${gaps.length > 0 ? ' (incomplete)' : ''}`,
     `${toIso(period.from)} to ${toIso(period.to)}, listed by ${printable(sender)}`,
     ...unapplied.slice(0, MAX_LINES).map(unappliedAsLine),
-    ...[...ignored].map(([type, count]) => printable(`ignored      ${number(count)} of type ${type}: no handler`)),
+    ...[...ignored].map(([type, count]) =>
+      printable(`ignored      ${number(count)} of type ${abridged(type)}: no handler`),
+    ),
     ...(left > 0 ? [`and ${number(left)} more; use --json to list all`] : []),
     ...gaps.map((gap) => printable(`gap          ${gap}`)),
   ];
 }
 
 export const unappliedAsLine = ({ eventId, type, sentAt, outcome }: Unapplied): string =>
-  printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${outcome.why}`);
+  printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${abridged(type)}): ${outcome.why}`);
 
 /** The `--json` output: one object per unapplied event, one per type without a handler, and a summary. */
 export function reconciledAsJson(

@@ -1,5 +1,6 @@
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { groupBy } from '../base/group-by.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import type { EventMessage, TimelineEntry } from '../base/views.ts';
 import { describeResponse, NO_STATEMENTS } from './describe-response.ts';
@@ -30,9 +31,19 @@ export function summaryAsLine(event: EventSummary): string {
     tags.length === 0 ? null : `[${tags.join(', ')}]`,
     release === undefined ? null : `release ${release}`,
     why,
-    ...messages.map((each) => (each.status === 'emitted' ? null : `${each.topic}: ${shownStatus(each)}`)),
+    ...summarizeMessages(messages),
   ];
   return printable(columns.filter((column) => column !== null).join('  '));
+}
+
+/** One entry for each topic and status. Consumed messages come last, so that they do not bury one that needs attention. */
+function summarizeMessages(messages: readonly EventMessage[]): readonly string[] {
+  const known = messages
+    .filter(({ status }) => status !== 'emitted')
+    .toSorted((a, b) => Number(a.status === 'consumed') - Number(b.status === 'consumed'));
+  return [...groupBy(known, (each) => `${each.topic}: ${shownStatus(each)}`)].map(([text, { length }]) =>
+    length === 1 ? text : `${text} (${length} messages)`,
+  );
 }
 
 type Line = readonly [label: string, value: string | null];
@@ -90,7 +101,7 @@ const messageAsLines = (message: EventMessage): readonly Line[] => [
 ];
 
 /**
- * The label of a response body. A body is escaped instead of shortened, and stays on one line, so that it cannot
+ * The label of a response body. A body is escaped, and stays on one line, so that it cannot
  * imitate other output lines.
  */
 const BODY_LABEL = '  body';

@@ -2,7 +2,7 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
-import { printable, shellWord } from '../base/printable.ts';
+import { abridged, printable, shellWord } from '../base/printable.ts';
 import { nextAttemptOf, retryUntilOf } from './event-summary.ts';
 import { describeSupersession, supersessionsOf } from './sequence-report.ts';
 
@@ -64,7 +64,7 @@ export const LIST_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  tr
 export function listedAsText(listed: ListedRow): string {
   if (listed.kind === 'unreadable') return printable(`unreadable  ${listed.key}: ${listed.reason}`);
   const { row, result, lastError } = listed.record;
-  const returned = result === undefined ? '' : `  ${stringifyJson(result)}`;
+  const returned = result === undefined ? '' : `  ${abridged(stringifyJson(result))}`;
   const error = lastError === undefined ? '' : `  ${lastError.name}: ${lastError.message}`;
   const tries = String(row.attempts).padStart(5);
   return printable(

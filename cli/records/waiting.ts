@@ -12,7 +12,7 @@ import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { epochMs, toIso } from '../../lambda/core/time.ts';
 import { describeAge } from '../base/describe-age.ts';
 import { groupBy } from '../base/group-by.ts';
-import { plural, printable } from '../base/printable.ts';
+import { plural, printableInResult } from '../base/printable.ts';
 import type { Backlog, SourceBacklog } from '../base/views.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
@@ -151,7 +151,7 @@ export function describeWait(
 /** One line for a terminal, or `undefined` if no waiting event has an error. */
 export function describeLatestError({ latestError: error, isSampled }: SourceBacklog): string | undefined {
   if (error === null) return undefined;
-  return printable(
+  return printableInResult(
     `Latest ${isWaiting(error) ? 'reason' : 'error'}${isSampled ? ' in a sample' : ''} (${error.at}): ${describeError(error)}`,
   );
 }
