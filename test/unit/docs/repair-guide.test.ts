@@ -1,8 +1,10 @@
 /** Follows "A release applied events wrongly" with the page's own code and commands. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { defineSources, type Handler, type Source, type Sources, stripe } from '../../../lambda/oncehook.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
 import { TABLES } from '../../support/config.ts';
 import { aHistory } from '../history/a-history.ts';
 import { blocksOf, commandsOf, root } from './pages.ts';
@@ -28,24 +30,58 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("the page's test passes", async () => {
+it("the page's tests pass, with duplicated, concurrent and crashing events", async () => {
   const { tests } = await import(join(folder, 'test/repair.test.ts'));
 
-  expect(tests).toHaveLength(1);
-  await tests[0]();
+  expect(tests).toHaveLength(2);
+  for (const test of tests) await test();
+});
+
+it.each([
+  ['a full refund before it', [100, 'repair'], 0],
+  ['two refunds before it', [20, 30, 'repair'], 50],
+  ['a refund on each side', [20, 'repair', 30], 50],
+  ['a full refund after it', ['repair', 100], 0],
+  ['no refund', ['repair'], 100],
+])("the page's repair leaves the right balance with %s", async (_name, steps, balance) => {
+  const { sources } = await import(join(folder, 'lambda/webhooks.ts'));
+  const tables = { accounts: { partitionKey: 'accountId' }, payments: { partitionKey: 'invoice' } };
+  await using receiver = await testReceiver({ sources, tables });
+  const send = (id: string, type: string, object: object) =>
+    receiver.send('stripe', { id, type, data: { object: { customer: 'cus_1', ...object } } });
+  await send('evt_1', 'invoice.paid', { id: 'in_1', amount_paid: 100 });
+  receiver.seed('payments', { invoice: 'in_1', cents: 100, credits: 1000 });
+  receiver.seed('accounts', { accountId: 'cus_1', balance: 1000 });
+
+  for (const amount of steps) {
+    if (amount === 'repair') receiver.repair('tenfold-credit', 'stripe');
+    else await send(`evt_${amount}`, 'credit_note.created', { invoice: 'in_1', amount });
+    await receiver.drain();
+  }
+
+  expect([receiver.items('accounts'), receiver.parked]).toEqual([[{ accountId: 'cus_1', balance }], []]);
 });
 
 it("the page's commands correct the bad release, and then replay an event of another", async () => {
   const fixed: Sources = (await import(join(folder, 'lambda/webhooks.ts'))).sources;
-  const tenfold: Handler = async (event, work) =>
-    work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: event.id, balance: 490 } } });
+  const tenfold: Handler = async ({ id }, work) => {
+    work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: id, balance: 490 } } });
+    work.write({ Put: { TableName: 'payments', Item: { invoice: id, cents: 49, credits: 490 } } });
+  };
   const h = await aHistory({ effects: true });
+  await h.stage.client.send(
+    new CreateTableCommand({
+      TableName: 'payments',
+      KeySchema: [{ AttributeName: 'invoice', KeyType: 'HASH' }],
+      AttributeDefinitions: [{ AttributeName: 'invoice', AttributeType: 'S' }],
+    }),
+  );
   const deployed = (await h.deployment.sources()) as Map<string, Source>;
   async function release(name: string, sources: Sources, ...ids: readonly string[]): Promise<void> {
     for (const [key, source] of sources) deployed.set(key, source);
     h.setRelease(name);
     for (const id of ids)
-      await h.deliver(id, 'invoice.paid', { data: { object: { customer: id, amount_paid: 49 } } }, 'stripe');
+      await h.deliver(id, 'invoice.paid', { data: { object: { id, customer: id, amount_paid: 49 } } }, 'stripe');
   }
   await release(
     '3f9a1c',
