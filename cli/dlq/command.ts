@@ -5,7 +5,7 @@ import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { type DiscardOptions, discard } from './discard.ts';
 import { type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { type RedriveOptions, redrive } from './redrive-command.ts';
-import { MAX_MESSAGES } from './select-messages.ts';
+import { MAX_MESSAGES, withSeenValues } from './select-messages.ts';
 
 export function addDlqCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const dlq = program
@@ -38,7 +38,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
   filter(verb('list', 'list messages'))
     .description('Lists the messages in a dead-letter queue, without their bodies.')
     .addHelpText('after', LIST_HELP)
-    .action(async (options: ListOptions) => end(await list(options, context)));
+    .action(async (options: ListOptions) => end(await list(withSeenValues(options), context)));
 
   verb('show', 'show one message', 'print one JSON object')
     .description('Shows the metadata or the body of one message. The message stays in the queue.')
@@ -56,7 +56,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
     .option('--process-unconfirmed', 'include events parked as unconfirmed (may apply them twice)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', REDRIVE_HELP)
-    .action(async (options: RedriveOptions) => end(await redrive(options, context)));
+    .action(async (options: RedriveOptions) => end(await redrive(withSeenValues(options), context)));
 
   choice(verb('discard', 'delete messages permanently'))
     .description('Permanently deletes messages from a dead-letter queue without applying them.')
@@ -65,7 +65,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
     .option('--possibly-applied', 'include messages whose PostgreSQL transaction may have committed')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', DISCARD_HELP)
-    .action(async (options: DiscardOptions) => end(await discard(options, context)));
+    .action(async (options: DiscardOptions) => end(await discard(withSeenValues(options), context)));
 }
 
 const HELP = `

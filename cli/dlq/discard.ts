@@ -171,7 +171,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     });
     if (chosen.length === 0 && missed === 0) {
       await pointToWaiting(services, options, terminal);
-      explainNoMatch(services.deployment, options);
+      explainNoMatch(services.deployment, options, terminal);
     }
     return discarded === chosen.length ? 'finished' : 'interrupted';
   });

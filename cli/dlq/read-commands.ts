@@ -61,7 +61,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   }
   if (listed === 0 && missed === 0) {
     await pointToWaiting(services, options, terminal);
-    explainNoMatch(services.deployment, options);
+    explainNoMatch(services.deployment, options, terminal);
   }
   const isAll = !isFiltered(options);
   const name = options.queue === 'events' ? 'the DLQ' : `the DLQ of the ${options.queue} queue`;

@@ -74,7 +74,7 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
     if (wasInterrupted) return 'interrupted';
     if (done === 0 && missed === 0) {
       await pointToWaiting({ ...services, deployment }, options, terminal);
-      explainNoMatch(deployment, options);
+      explainNoMatch(deployment, options, terminal);
     }
     return 'finished';
   });

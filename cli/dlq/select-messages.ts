@@ -12,7 +12,9 @@ import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts
 import type { Deployment } from '../aws/deployment.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice, withoutResidue } from '../base/pasted-text.ts';
+import type { Terminal } from '../base/ports.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { createSeenValues, type SeenValues } from '../base/seen-values.ts';
 import { suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { isList, listOfTypes } from '../toolkit/filter-values.ts';
@@ -30,6 +32,8 @@ export interface DlqFilter {
   readonly because?: string;
   /** Exact event keys. */
   readonly keys?: ReadonlySet<string>;
+  /** Notes the values of each message that is read, whether or not it matches. */
+  readonly seen?: SeenValues<'source' | 'type' | 'reason'>;
 }
 
 /** The SQS limit on in-flight messages, and so the most that one command can hold. */
@@ -49,6 +53,12 @@ export interface ChoiceOptions extends DlqChoice, TargetOptions {
 }
 
 export const isFiltered = ({ source, type, because }: DlqFilter): boolean => (source ?? type ?? because) !== undefined;
+
+/** Adds what {@link explainNoMatch} needs to name the values that exist. */
+export const withSeenValues = <Filter extends DlqFilter>(filter: Filter): Filter => ({
+  ...filter,
+  seen: createSeenValues('message', { source: filter.source, type: filter.type, reason: filter.because }),
+});
 
 /** @throws UserError if the options select nothing explicitly, or combine `--id` with `--all`. */
 export function requireChoice(options: ChoiceOptions): void {
@@ -77,6 +87,12 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
   let hasExact = false;
   for (let batch = await held.next(); batch.length > 0; batch = await held.next()) {
     const read = batch.map((message) => readDeadLetter(filter.queue, message));
+    for (const { kind, identity, types, reason } of read)
+      filter.seen?.add({
+        source: kind === 'unreadable' ? undefined : splitKey(identity).source,
+        type: types[0],
+        reason,
+      });
     hasExact ||= read.some(({ types }) => types.some((each) => matchesType(type, each)));
     if (cleaned !== type) fallback.push(read.filter((each) => matchesFilter(each, { ...filter, type: cleaned })));
     yield read.filter((each) => matchesFilter(each, filter));
@@ -167,18 +183,20 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
 };
 
 /**
- * Reports invalid filters after a selection matched nothing. The filters cannot be validated earlier, because the DLQ
- * may hold events of a source that has since been removed.
+ * Explains a selection that matched nothing. The filters cannot be validated earlier, because the DLQ may
+ * hold events of a source that has since been removed.
  *
  * @throws UserError if an ID was given, or if the source or park reason is unknown.
  */
 export function explainNoMatch(
   deployment: Pick<Deployment, 'sourceNames'>,
-  { id, source, because, queue }: DlqChoice,
+  { id, source, because, queue, seen }: DlqChoice,
+  terminal: Pick<Terminal, 'note'>,
 ): void {
   requireSourceName(deployment, source);
   if (because !== undefined && !Object.hasOwn(REASONS, because)) {
     throw new UserError(`Unknown reason for --because. Valid reasons: ${Object.keys(REASONS).join(', ')}.`);
   }
   if (id !== undefined) throw noSuchMessage(id, queue);
+  seen?.explain(terminal);
 }

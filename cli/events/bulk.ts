@@ -9,6 +9,7 @@ import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
 import type { ActionResult } from './resolve-parked.ts';
+import type { WatchedFilter } from './watch-filter.ts';
 
 /** Why a command leaves out an event. */
 export interface Skip {
@@ -52,6 +53,8 @@ export interface BulkPlan<Event extends KnownEvent> {
   /** What happens to each event, such as `queued`. */
   readonly kind: string;
   readonly selection: Selection<Event>;
+  /** Called if the selection is empty. See `watchFilter`. */
+  readonly explainNoMatch?: WatchedFilter['explainNoMatch'];
   /** Returns `undefined` to pass over an event without printing a line. */
   readonly act: (event: Event) => Promise<EventResult | undefined>;
   /** A warning that counts the eligible events to which it applies, including those beyond `--limit`. */
@@ -71,7 +74,7 @@ export interface BulkOptions extends TargetOptions {
 
 /** Previews the selected events, asks for confirmation and acts on them. */
 export async function previewAndRun<Event extends KnownEvent>(
-  { verb, kind, selection, act, warning, consequences = [], missed }: BulkPlan<Event>,
+  { verb, kind, selection, explainNoMatch, act, warning, consequences = [], missed }: BulkPlan<Event>,
   options: BulkOptions,
   context: Context,
 ): Promise<ExitCode> {
@@ -93,6 +96,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   }
   const total = Math.min(eligible, limit);
   preview(terminal, first, previewLine, total);
+  if (eligible === 0 && skipped.size === 0) await explainNoMatch?.(terminal);
   if (warning !== undefined && warned > 0) terminal.note(`Warning: ${warning.describe(warned)}`);
   for (const [why, count] of skipped) terminal.note(`Skipping ${countOf(count)}: ${why}`);
   terminal.note(`${countOf(total)} to ${verb.toLowerCase()}.`);

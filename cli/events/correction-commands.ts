@@ -19,7 +19,6 @@ import { listRepairs } from '../records/find-repairs.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import { createIsSuperseded } from '../records/is-superseded.ts';
 import { asJsonLine, detailAsLines, nameOf } from '../records/report.ts';
-import type { EventFilter } from '../records/search-history.ts';
 import { requireStored } from '../records/show-event.ts';
 import { type AuditOptions, auditInfoOf, withAuditOptions } from '../toolkit/audit-options.ts';
 import { type AuditInfo, confirm } from '../toolkit/confirm.ts';
@@ -39,6 +38,7 @@ import { createQueueRepair, selectRepairable } from './repair.ts';
 import { checkReplay, replayEvent, replaySelected } from './replay.ts';
 import { requireApplicationFilter } from './select-applied.ts';
 import { selectReplayable } from './select-replayable.ts';
+import { type WatchedFilter, watchFilter } from './watch-filter.ts';
 import { openHistory } from './write-commands.ts';
 
 interface CorrectionOptions extends FilterOptions, BulkOptions {
@@ -90,7 +90,7 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
 }
 
 async function repair(name: string, options: CorrectionOptions, context: Context): Promise<ExitCode> {
-  const { services, filter, sources: deployed } = await open(options, context);
+  const { services, filter, explainNoMatch, sources: deployed } = await open(options, context);
   if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
   const candidates = [...deployed.values()].filter((source) => source.name === (filter.source ?? source.name));
   const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
@@ -106,11 +106,11 @@ async function repair(name: string, options: CorrectionOptions, context: Context
   }
   const selection = selectionOf(filter, (each) => selectRepairable(services, { name, sources }, each));
   const act = createQueueRepair(services, { name, sources });
-  return run({ verb: 'Repair', selection, act }, services, sources, options, context);
+  return run({ verb: 'Repair', selection, explainNoMatch, act }, services, sources, options, context);
 }
 
 async function replayMany(decision: AuditInfo, options: CorrectionOptions, context: Context): Promise<ExitCode> {
-  const { services, filter, sources } = await open(options, context);
+  const { services, filter, explainNoMatch, sources } = await open(options, context);
   if (filter.release !== undefined && filter.release === (await services.deployment.release())) {
     throw new UserError(
       `Release ${printable(filter.release)} is deployed, so replayed events would match again. Deploy the fix first. ` +
@@ -120,7 +120,13 @@ async function replayMany(decision: AuditInfo, options: CorrectionOptions, conte
   const checks = { sources, isSuperseded: createIsSuperseded(services, context) };
   const selection = selectionOf(filter, (each) => selectReplayable(services, checks, each));
   const act = (event: RecordedEvent) => replaySelected(services, event, decision);
-  return run({ verb: 'Replay', selection, act, consequences: writesRepeat() }, services, sources, options, context);
+  return run(
+    { verb: 'Replay', selection, explainNoMatch, act, consequences: writesRepeat() },
+    services,
+    sources,
+    options,
+    context,
+  );
 }
 
 const writesRepeat = (): readonly string[] => [
@@ -132,19 +138,21 @@ const writesRepeat = (): readonly string[] => [
 async function open(
   options: CorrectionOptions,
   context: Context,
-): Promise<{
-  readonly services: HistoryServices;
-  readonly filter: EventFilter;
-  readonly sources: Sources | undefined;
-}> {
+): Promise<
+  WatchedFilter & {
+    readonly services: HistoryServices;
+    readonly sources: Sources | undefined;
+  }
+> {
   requireApplicationFilter(options, context.clock.now());
   const services = await openHistory(options, context);
-  return { services, filter: await filterOf(options, services), sources: await deployedSources(services.deployment) };
+  const watched = watchFilter(services, await filterOf(options, services));
+  return { ...watched, services, sources: await deployedSources(services.deployment) };
 }
 
 /** @param sources The sources that the command covers, unless it has a `--source`. */
 async function run(
-  plan: Pick<BulkPlan<RecordedEvent>, 'verb' | 'selection' | 'act' | 'consequences'>,
+  plan: Pick<BulkPlan<RecordedEvent>, 'verb' | 'selection' | 'explainNoMatch' | 'act' | 'consequences'>,
   { deployment }: HistoryServices,
   sources: Sources | undefined,
   options: CorrectionOptions,

@@ -25,6 +25,7 @@ import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { writeBody } from '../toolkit/write-body.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
+import { watchFilter } from './watch-filter.ts';
 
 export interface ListOptions extends FilterOptions {
   readonly limit: number;
@@ -33,7 +34,7 @@ export interface ListOptions extends FilterOptions {
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
-  const filter = await filterOf(options, services);
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services));
   let listed = 0;
   let cursor: string | undefined;
   do {
@@ -43,6 +44,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
     listed += page.events.length;
     cursor = page.cursor;
   } while (cursor !== undefined && listed < options.limit);
+  if (listed === 0) await explainNoMatch(terminal);
   const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
   terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
   if (filter.status === 'parked') await noteOtherQueues(services.deployment, 'events', terminal);

@@ -39,6 +39,7 @@ export async function* selectWaiting(services: HistoryServices, given: EventFilt
     for (const [key, listed] of others.length === 0 ? [] : await inbox.readMany(others)) {
       if (listed.kind !== 'row') continue;
       const event: KnownEvent = { record: records.get(key), inbox: listed.record };
+      filter.onRead?.(event);
       if (matches(event, filter)) yield event;
     }
   }

@@ -14,10 +14,11 @@ import { requireAuditInfo } from '../toolkit/confirm.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
 import { openTarget, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { DEFAULT_RATE } from '../toolkit/pace.ts';
-import { type BulkOptions, type Candidate, previewAndRun, type Selection, selectionOf } from './bulk.ts';
+import { type BulkOptions, type BulkPlan, type Candidate, previewAndRun, selectionOf } from './bulk.ts';
 import { createPark, createRetry, openControl } from './control-waiting.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
+import { watchFilter } from './watch-filter.ts';
 
 interface WaitingOptions extends FilterOptions, BulkOptions {
   readonly all?: true;
@@ -50,10 +51,10 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
       const services = await open('retry', name, options, context);
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note(`The worker is paused, so the attempts will run after: ${suggest('resume')}`);
-      const selection = await select(services, name, options);
+      const selected = await select(services, name, options);
       const act = createRetry(services);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
-      end(await previewAndRun({ verb: 'Retry', kind: 'queued', selection, act, missed }, options, context));
+      end(await previewAndRun({ verb: 'Retry', kind: 'queued', ...selected, act, missed }, options, context));
     });
 
   add('park')
@@ -74,11 +75,11 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         requireAuditInfo(decision);
         const name = eventNameOf(first, second);
         const services = await open('park', name, options, context);
-        const selection = await select(services, name, options);
+        const selected = await select(services, name, options);
         const act = createPark(services, decision);
         // A missed event may have been in the middle of an attempt, and can fail again.
         const missed = { why: NO_LONGER_WAITING };
-        end(await previewAndRun({ verb: 'Park', kind: 'parked', selection, act, missed }, options, context));
+        end(await previewAndRun({ verb: 'Park', kind: 'parked', ...selected, act, missed }, options, context));
       },
     );
 }
@@ -99,14 +100,16 @@ async function select(
   services: HistoryServices,
   name: EventName | undefined,
   options: WaitingOptions,
-): Promise<Selection> {
+): Promise<Pick<BulkPlan<KnownEvent>, 'selection' | 'explainNoMatch'>> {
   if (name !== undefined) {
     const event = await requireNamedEvent(services, name);
-    return () => [candidateOf(event)];
+    return { selection: () => [candidateOf(event)] };
   }
-  return selectionOf(await filterOf(options, services), async function* (filter) {
-    for await (const event of selectWaiting(services, filter)) yield candidateOf(event);
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services), { status: 'failed' });
+  const selection = selectionOf(filter, async function* (each) {
+    for await (const event of selectWaiting(services, each)) yield candidateOf(event);
   });
+  return { selection, explainNoMatch };
 }
 
 function candidateOf(event: KnownEvent): Candidate {

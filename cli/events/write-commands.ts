@@ -16,6 +16,7 @@ import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLin
 import { eraseEvent, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
+import { watchFilter } from './watch-filter.ts';
 
 export type BackfillOptions = FilterOptions & BulkOptions;
 
@@ -26,7 +27,7 @@ export interface EraseOptions extends FilterOptions, AuditOptions {
 export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const services = await openHistory(options, context);
-  const filter = await filterOf(options, services);
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services), { status: 'ignored' });
   const window = await visibleWindow(
     services.deployment,
     terminal,
@@ -37,6 +38,7 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
     verb: 'Backfill',
     kind: 'queued',
     selection: selectionOf(filter, (each) => planBackfill(services, each, window ?? 'forever')),
+    explainNoMatch,
     act: async ({ record }) => ((await backfillEvent(services, record)) ? { key: record.key, ok: true } : undefined),
     warning: {
       appliesTo: ({ record }) => isOrdered(sources, splitKey(record.key).source, record.types),
@@ -58,7 +60,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   const services = await openHistory(options, context);
   const found = await withTheirRepairs(
     services,
-    await (name === undefined ? findMatching(services, await filterOf(options, services)) : findNamed(services, name)),
+    await (name === undefined ? findFiltered(services, options, context) : findNamed(services, name)),
   );
   const selected = await omitErased(services, found);
   const siblings = await findBatchSiblings(services, selected);
@@ -95,6 +97,17 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   const candidates = events.map((event) => ({ event, skip: undefined }));
   const { code } = await actOnEvents({ kind: 'erased', act, total: events.length }, candidates, options, context);
   return code;
+}
+
+async function findFiltered(
+  services: HistoryServices,
+  options: FilterOptions,
+  { terminal }: Context,
+): Promise<readonly KnownEvent[]> {
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services), { hidesTags: true });
+  const found = await findMatching(services, filter);
+  if (found.length === 0) await explainNoMatch(terminal);
+  return found;
 }
 
 export const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>

@@ -8,12 +8,13 @@ import { describeScan } from '../aws/scan-cost.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { residueOf } from '../base/pasted-text.ts';
 import { printable, printableInResult, shellWord } from '../base/printable.ts';
+import { createSeenValues } from '../base/seen-values.ts';
 import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
 import { openEventServices } from '../records/event-services.ts';
 import { summaryOf } from '../records/event-summary.ts';
 import { findEvent, isOwnSource } from '../records/find-event.ts';
 import { isOrdered } from '../records/is-ordered.ts';
-import { listInbox } from '../records/list-rows.ts';
+import { listInbox, sampleInbox } from '../records/list-rows.ts';
 import { LIST_HEADER, listedAsJson, listedAsText, rowAsJson, rowAsText } from '../records/row-report.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
@@ -173,7 +174,8 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const inbox = await deployment.inbox();
   const all = options.all === true;
   const prefix = source === undefined ? '' : inboxKey(source, '');
-  const pages = listInbox(inbox, { status, prefix, contains, all });
+  const seen = createSeenValues(all ? 'event' : 'failed or parked event', { source, status, text: contains });
+  const pages = listInbox(inbox, { status, prefix, contains, all, seen });
   if (all) await agreeToScan(deployment, options, context);
 
   let listed = 0;
@@ -184,6 +186,10 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
       listed += 1;
       terminal.print(options.json === true ? stringifyJson(listedAsJson(row)) : listedAsText(row));
     }
+  }
+  if (listed === 0) {
+    if (!all && seen.isEmpty() && (source ?? status) !== undefined) await sampleInbox(inbox, seen);
+    seen.explain(terminal);
   }
   terminal.note(listed === 0 ? 'No matching events.' : `${listed} ${listed === 1 ? 'event' : 'events'}`);
   return EXIT.done;

@@ -4,6 +4,7 @@ import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { createSeenValues } from '../base/seen-values.ts';
 import { runBulk } from '../toolkit/bulk.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
@@ -70,14 +71,17 @@ async function pending(
   const { terminal } = context;
   const outbox = await (await openTarget(options, context)).outbox();
   terminal.note(describeScan('outbox', await outbox.size()));
+  const seen = createSeenValues('message', { state: options.state });
   let listed = 0;
   for await (const page of outbox.scan()) {
+    for (const row of page) seen.add({ state: stateOf(row) });
     for (const row of page.filter((each) => options.state === undefined || stateOf(each) === options.state)) {
       if (listed === 0 && options.json !== true) terminal.print(HEADER);
       listed += 1;
       terminal.print(options.json === true ? JSON.stringify(asJson(row)) : asText(row));
     }
   }
+  if (listed === 0) seen.explain(terminal);
   terminal.note(listed === 0 ? 'No pending messages.' : `${listed} ${listed === 1 ? 'message' : 'messages'}`);
   return EXIT.done;
 }

@@ -1,8 +1,10 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
+import type { SeenValues } from '../base/seen-values.ts';
+import { splitKey } from './event-summary.ts';
 
 /** Filters for a listing. */
 export interface InboxFilter {
@@ -14,6 +16,8 @@ export interface InboxFilter {
   readonly contains: string | undefined;
   /** Scans the whole table instead of querying the attention index. */
   readonly all: boolean;
+  /** Notes the values of each row that is read, whether or not it matches. */
+  readonly seen?: SeenValues<'source' | 'status'>;
 }
 
 const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
@@ -25,11 +29,12 @@ const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
  */
 export function listInbox(
   inbox: OperatorInbox,
-  { status, prefix, contains, all }: InboxFilter,
+  { status, prefix, contains, all, seen }: InboxFilter,
 ): AsyncIterable<readonly ListedRow[]> {
   const isWanted = (row: ListedRow): boolean => {
     if (row.kind === 'unreadable') return row.key.startsWith(prefix) && row.key.includes(contains ?? '');
-    const { key, status: has } = row.record.row;
+    const { key, source, status: has } = row.record.row;
+    seen?.add({ source, status: has });
     return (
       key.startsWith(prefix) &&
       (status === undefined || has === status) &&
@@ -45,6 +50,14 @@ export function listInbox(
     statuses.map((each) => inbox.attention(each, prefix)),
     isWanted,
   );
+}
+
+/** Notes the values of some failed and parked rows, with one request for each shard of the index and no read of a row. */
+export async function sampleInbox(inbox: OperatorInbox, seen: SeenValues<'source' | 'status'>): Promise<void> {
+  for (const status of ATTENTION) {
+    const { keys } = await inbox.firstAttentionKeys(status, MAX_KEYS_AT_ONCE);
+    for (const key of keys) seen.add({ source: splitKey(key).source, status });
+  }
 }
 
 const textsOf = ({ row, result, lastError }: InboxRecord): readonly string[] => [

@@ -32,6 +32,8 @@ export interface EventFilter extends ApplicationFilter {
   readonly from?: EpochMs | undefined;
   /** Latest receipt, inclusive. */
   readonly to?: EpochMs | undefined;
+  /** Called for each event that a search reads, whether or not it matches. */
+  readonly onRead?: (event: KnownEvent) => void;
 }
 
 export interface HistorySearch extends EventFilter {
@@ -69,6 +71,7 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
     cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
     const wanted = page.filter(({ key }) => source === undefined || key.startsWith(inboxKey(source, '')));
     const events = await readEvents(services, wanted);
+    for (const event of events) search.onRead?.(event);
     yield { events: events.filter((event) => matches(event, search)), cursor };
   } while (cursor !== undefined);
 }

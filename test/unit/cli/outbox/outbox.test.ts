@@ -43,6 +43,14 @@ describe('pending messages', () => {
     expect(noted[1]).toMatch(/^A scan reads the whole outbox: about /);
   });
 
+  it('have their states named if --state matches none', async () => {
+    await owe({ id: 'stripe#evt_1#1' });
+
+    const { code, printed, noted } = await run('pending', '--state', 'stuck');
+
+    expect([code, printed, noted]).toEqual([0, [], expect.arrayContaining(['  state: new (1)'])]);
+  });
+
   it('are filtered by --state, and an unreadable row is listed with the reason', async () => {
     await owe({ id: 'stripe#evt_1#1' });
     await stuck(2);
