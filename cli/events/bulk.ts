@@ -16,6 +16,8 @@ export interface Skip {
   readonly why: string;
   /** Set if the event needs nothing more, so that the command still succeeds. */
   readonly isExpected?: true;
+  /** How the summary of a repair or replay counts the event. @default unfinished */
+  readonly countsAs?: 'done' | 'not checked' | 'left out';
 }
 
 export interface Candidate<Event extends KnownEvent = KnownEvent> {
@@ -47,6 +49,13 @@ export function selectionOf<Event extends KnownEvent>(
 /** The result of acting on one event. Without a message, the event's line shows the plan's `kind`. */
 export type EventResult = Pick<ActionResult, 'key' | 'ok'> & { readonly message?: string };
 
+/** Describes a selection as a whole. */
+export interface Explanation<Event extends KnownEvent> {
+  /** Called for each candidate of the preview. */
+  add(candidate: Candidate<Event>): void;
+  print(): Promise<void>;
+}
+
 export interface BulkPlan<Event extends KnownEvent> {
   /** The first word of the confirmation, such as `Retry`. */
   readonly verb: string;
@@ -55,6 +64,7 @@ export interface BulkPlan<Event extends KnownEvent> {
   readonly selection: Selection<Event>;
   /** Called if the selection is empty. See `watchFilter`. */
   readonly explainNoMatch?: WatchedFilter['explainNoMatch'];
+  readonly explanation?: Explanation<Event>;
   /** Returns `undefined` to pass over an event without printing a line. */
   readonly act: (event: Event) => Promise<EventResult | undefined>;
   /** A warning that counts the eligible events to which it applies, including those beyond `--limit`. */
@@ -74,7 +84,7 @@ export interface BulkOptions extends TargetOptions {
 
 /** Previews the selected events, asks for confirmation and acts on them. */
 export async function previewAndRun<Event extends KnownEvent>(
-  { verb, kind, selection, explainNoMatch, act, warning, consequences = [], missed }: BulkPlan<Event>,
+  { verb, kind, selection, explainNoMatch, explanation, act, warning, consequences = [], missed }: BulkPlan<Event>,
   options: BulkOptions,
   context: Context,
 ): Promise<ExitCode> {
@@ -86,6 +96,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   let eligible = 0;
   let warned = 0;
   for await (const { event, skip } of selection()) {
+    explanation?.add({ event, skip });
     if (skip !== undefined) {
       skipped.set(skip.why, (skipped.get(skip.why) ?? 0) + 1);
       isComplete &&= skip.isExpected === true;
@@ -97,6 +108,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   const total = Math.min(eligible, limit);
   preview(terminal, first, previewLine, total);
   if (eligible === 0 && skipped.size === 0) await explainNoMatch?.(terminal);
+  await explanation?.print();
   if (warning !== undefined && warned > 0) terminal.note(`Warning: ${warning.describe(warned)}`);
   for (const [why, count] of skipped) terminal.note(`Skipping ${countOf(count)}: ${why}`);
   terminal.note(`${countOf(total)} to ${verb.toLowerCase()}.`);

@@ -27,6 +27,7 @@ import { deployedSources, NO_DEFINITIONS } from '../toolkit/deployed-sources.ts'
 import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { DEFAULT_RATE } from '../toolkit/pace.ts';
 import { type BulkOptions, type BulkPlan, previewAndRun, selectionOf } from './bulk.ts';
+import { explainSelection } from './explain-selection.ts';
 import {
   type FilterOptions,
   filterOf,
@@ -90,7 +91,8 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
 }
 
 async function repair(name: string, options: CorrectionOptions, context: Context): Promise<ExitCode> {
-  const { services, filter, explainNoMatch, sources: deployed } = await open(options, context);
+  const opened = await open(options, context);
+  const { services, filter, sources: deployed } = opened;
   if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
   const candidates = [...deployed.values()].filter((source) => source.name === (filter.source ?? source.name));
   const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
@@ -106,11 +108,12 @@ async function repair(name: string, options: CorrectionOptions, context: Context
   }
   const selection = selectionOf(filter, (each) => selectRepairable(services, { name, sources }, each));
   const act = createQueueRepair(services, { name, sources });
-  return run({ verb: 'Repair', selection, explainNoMatch, act }, services, sources, options, context);
+  return run({ verb: 'Repair', selection, act }, { ...opened, sources }, options, context);
 }
 
 async function replayMany(decision: AuditInfo, options: CorrectionOptions, context: Context): Promise<ExitCode> {
-  const { services, filter, explainNoMatch, sources } = await open(options, context);
+  const opened = await open(options, context);
+  const { services, filter, sources } = opened;
   if (filter.release !== undefined && filter.release === (await services.deployment.release())) {
     throw new UserError(
       `Release ${printable(filter.release)} is deployed, so replayed events would match again. Deploy the fix first. ` +
@@ -120,13 +123,7 @@ async function replayMany(decision: AuditInfo, options: CorrectionOptions, conte
   const checks = { sources, isSuperseded: createIsSuperseded(services, context) };
   const selection = selectionOf(filter, (each) => selectReplayable(services, checks, each));
   const act = (event: RecordedEvent) => replaySelected(services, event, decision);
-  return run(
-    { verb: 'Replay', selection, explainNoMatch, act, consequences: writesRepeat() },
-    services,
-    sources,
-    options,
-    context,
-  );
+  return run({ verb: 'Replay', selection, act, consequences: writesRepeat() }, opened, options, context);
 }
 
 const writesRepeat = (): readonly string[] => [
@@ -135,26 +132,22 @@ const writesRepeat = (): readonly string[] => [
   `A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: ${suggest('events repair --release RELEASE', 'NAME')}`,
 ];
 
-async function open(
-  options: CorrectionOptions,
-  context: Context,
-): Promise<
-  WatchedFilter & {
-    readonly services: HistoryServices;
-    readonly sources: Sources | undefined;
-  }
-> {
+interface Opened extends WatchedFilter {
+  readonly services: HistoryServices;
+  /** The sources that the command covers, unless it has a `--source`. */
+  readonly sources: Sources | undefined;
+}
+
+async function open(options: CorrectionOptions, context: Context): Promise<Opened> {
   requireApplicationFilter(options, context.clock.now());
   const services = await openHistory(options, context);
   const watched = watchFilter(services, await filterOf(options, services));
   return { ...watched, services, sources: await deployedSources(services.deployment) };
 }
 
-/** @param sources The sources that the command covers, unless it has a `--source`. */
 async function run(
-  plan: Pick<BulkPlan<RecordedEvent>, 'verb' | 'selection' | 'explainNoMatch' | 'act' | 'consequences'>,
-  { deployment }: HistoryServices,
-  sources: Sources | undefined,
+  plan: Pick<BulkPlan<RecordedEvent>, 'selection' | 'act' | 'consequences'> & { readonly verb: 'Repair' | 'Replay' },
+  { services, sources, ...watched }: Opened,
   options: CorrectionOptions,
   context: Context,
 ): Promise<ExitCode> {
@@ -163,10 +156,11 @@ async function run(
     ({ name, history }) => history === false && name === (options.source ?? name),
   );
   for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
-  if (isStopped(await (await deployment.worker()).state()))
+  if (isStopped(await (await services.deployment.worker()).state()))
     terminal.note(`The worker is paused, so the events will run after: ${suggest('resume')}`);
   const missed = { why: 'No longer selected', isExpected: true } as const;
-  const code = await previewAndRun({ ...plan, kind: 'queued', missed }, options, context);
+  const explanation = explainSelection(plan.verb, services, watched, terminal);
+  const code = await previewAndRun({ ...plan, kind: 'queued', explanation, missed }, options, context);
   return unrecorded.length === 0 ? code : EXIT.unexpected;
 }
 

@@ -50,16 +50,16 @@ export async function* selectRepairable(
   }
 }
 
-const OTHER_TYPE: Skip = { why: 'the repair has no handler for their type', isExpected: true };
+const OTHER_TYPE: Skip = { why: 'the repair has no handler for their type', isExpected: true, countsAs: 'left out' };
 
 /** A repair that no attempt has claimed is queued again, because its message may never have been sent. */
 function skipOfRepair(repair: KnownEvent | undefined): Skip | undefined {
   if (repair === undefined) return undefined;
   switch (statusOf(repair)) {
     case 'processed':
-      return { why: 'already repaired', isExpected: true };
+      return { why: 'already repaired', isExpected: true, countsAs: 'done' };
     case 'discarded':
-      return { why: 'their repair was discarded', isExpected: true };
+      return { why: 'their repair was discarded', isExpected: true, countsAs: 'left out' };
     case 'parked':
       return { why: `their repair is parked. See why with: ${suggest('dlq list')}` };
     default:

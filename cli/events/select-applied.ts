@@ -17,6 +17,7 @@ import type { Skip } from './bulk.ts';
 
 export const NOT_CHECKED: Skip = {
   why: 'not checked, because the inbox row that recorded the application has expired. To leave out older events, add --from',
+  countsAs: 'not checked',
 };
 
 export const NO_PAYLOAD: Skip = { why: 'history has no payload' };

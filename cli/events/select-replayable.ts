@@ -33,8 +33,9 @@ export async function* selectReplayable(
     // A cleared event is unfinished, so it is queued even if it has a repair or will be superseded.
     const isProcessed = inbox.row.status === 'processed';
     if (isProcessed && keysOf(event).some((key) => repaired.has(key)))
-      return { why: 'they have a repair', isExpected: true };
-    if (statusOf(event) === 'discarded') return { why: 'their replay was discarded', isExpected: true };
+      return { why: 'they have a repair', isExpected: true, countsAs: 'left out' };
+    if (statusOf(event) === 'discarded')
+      return { why: 'their replay was discarded', isExpected: true, countsAs: 'left out' };
     if (statusOf(event) === 'parked') return { why: `their replay is parked. See why with: ${suggest('dlq list')}` };
     if (!isProcessed && inbox.row.status !== 'cleared')
       return { why: 'their replay is running, or waiting for a retry', isExpected: true };
@@ -42,7 +43,7 @@ export async function* selectReplayable(
       return { why: 'the deployment has no handler for their type' };
     if (!hasPayload(event)) return NO_PAYLOAD;
     if (isProcessed && isOrdered(sources, name, record.types) && (await isSuperseded(event)))
-      return { why: 'a newer event of the same resource would supersede them', isExpected: true };
+      return { why: 'a newer event of the same resource would supersede them', isExpected: true, countsAs: 'left out' };
     return undefined;
   }
 

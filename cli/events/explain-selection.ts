@@ -1,0 +1,89 @@
+/** Shows what `events repair` and `events replay` understood and selected, before they ask. */
+import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
+import { isExpectedError } from '../base/expected-error.ts';
+import type { Terminal } from '../base/ports.ts';
+import { printable } from '../base/printable.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import type { RecordedEvent } from '../records/event-summary.ts';
+import { countOf } from '../records/report.ts';
+import type { Explanation } from './bulk.ts';
+import type { WatchedFilter } from './watch-filter.ts';
+
+/** The selected events of one release and type. */
+interface Group {
+  readonly release: string | undefined;
+  readonly type: string;
+  readonly count: number;
+  readonly first: EpochMs;
+  readonly last: EpochMs;
+}
+
+export function explainSelection(
+  verb: 'Repair' | 'Replay',
+  services: HistoryServices,
+  { filter, explainNoMatch }: WatchedFilter,
+  terminal: Pick<Terminal, 'note'>,
+): Explanation<RecordedEvent> {
+  const groups = new Map<string, Group>();
+  const counts = { done: 0, unfinished: 0, 'not checked': 0, 'left out': 0 };
+  let hasMatch = false;
+
+  async function printGroups(): Promise<void> {
+    const deployed = await services.deployment.release().catch((error: unknown) => {
+      if (isExpectedError(error)) return undefined;
+      throw error;
+    });
+    terminal.note(deployed === undefined ? 'The deployed release is unknown. Selected:' : 'Selected:');
+    let ofDeployed = 0;
+    for (const { release, type, count, first, last } of [...groups.values()].sort((a, b) => a.first - b.first)) {
+      const isDeployed = release !== undefined && release === deployed;
+      if (isDeployed) ofDeployed += count;
+      const name = `${printable(release ?? 'unknown')}${isDeployed ? ' (deployed)' : ''}`;
+      terminal.note(`  release ${name}, ${printable(type)}: ${countOf(count)}, applied ${periodOf(first, last)}`);
+    }
+    if (verb === 'Repair' && ofDeployed > 0) {
+      terminal.note(
+        `Warning: the deployed release applied ${countOf(ofDeployed)} of this selection. If it has the fix, the repair changes events that are correct.`,
+      );
+    }
+  }
+
+  return {
+    add({ event: { record, inbox }, skip }) {
+      const progress = skip?.countsAs ?? 'unfinished';
+      counts[progress] += 1;
+      hasMatch ||= inbox !== undefined;
+      const application = inbox?.row.application;
+      if (application === undefined || progress === 'left out' || progress === 'not checked') return;
+      const { release, at } = application;
+      const [type] = record.types;
+      const key = JSON.stringify([release, type]);
+      const { count = 0, first = at, last = at } = groups.get(key) ?? {};
+      groups.set(key, {
+        release,
+        type,
+        count: count + 1,
+        first: epochMs(Math.min(first, at)),
+        last: epochMs(Math.max(last, at)),
+      });
+    },
+    async print() {
+      const { appliedAfter, appliedBefore, from, to } = filter;
+      terminal.note(
+        `Period (UTC, inclusive): applied ${periodOf(appliedAfter, appliedBefore)}, received ${periodOf(from, to)}.`,
+      );
+      if (groups.size > 0) await printGroups();
+      if (!hasMatch) {
+        await explainNoMatch(terminal);
+        if (verb === 'Replay') terminal.note('An event that has been replayed no longer matches.');
+      }
+      const parts = Object.entries(counts).filter(([progress, count]) => progress !== 'left out' || count > 0);
+      terminal.note(`Before this run: ${parts.map(([progress, count]) => `${count} ${progress}`).join(', ')}.`);
+    },
+  };
+}
+
+function periodOf(first: EpochMs | undefined, last: EpochMs | undefined): string {
+  if (first === undefined) return last === undefined ? 'at any time' : `up to ${toIso(last)}`;
+  return `from ${toIso(first)}${last === undefined ? '' : ` to ${toIso(last)}`}`;
+}
