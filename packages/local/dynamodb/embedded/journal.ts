@@ -6,7 +6,13 @@ import { readJson } from './read-json.ts';
 
 /** One journal entry. Replaying the entries in order rebuilds the tables. */
 export type Entry =
-  | { readonly kind: 'action'; readonly action: string; readonly input: object }
+  | {
+      readonly kind: 'action';
+      readonly action: string;
+      readonly input: object;
+      /** Absent if an earlier release wrote the entry. */
+      readonly atMs?: number;
+    }
   | {
       readonly kind: 'change';
       readonly n: number;

@@ -25,7 +25,7 @@ export function openPersistentStore(
 
   const run: Store['run'] = (action, input) => {
     const output = store.run(action, input);
-    if (TABLE_ACTIONS.has(action)) written.push({ kind: 'action', action, input });
+    if (TABLE_ACTIONS.has(action)) written.push({ kind: 'action', action, input, atMs: now() });
     return output;
   };
 
@@ -34,6 +34,10 @@ export function openPersistentStore(
   for (const entry of entries) {
     if (entry.kind === 'action') store.run(entry.action, entry.input);
     else store.table(entry.table).write(entry.key, entry.item, entry);
+    if (entry.kind !== 'action' || entry.action !== 'CreateTable') continue;
+    const { TableName: name } = Object(entry.input);
+    if (entry.atMs === undefined) store.createdAtMs.delete(name);
+    else store.createdAtMs.set(name, entry.atMs);
   }
   written = [];
   if (!journal.hasImported) importOnce?.(run);

@@ -38,6 +38,8 @@ export interface Store {
   run(action: string, input: object): object;
   /** @throws DynamoDbError if the table does not exist. */
   table(name: string | undefined): Table;
+  /** When each table was created, in epoch milliseconds. A table without an entry reports no creation time. */
+  readonly createdAtMs: Map<string, number>;
   /** Deletes the items whose TTL has expired. */
   expire(): void;
 }
@@ -57,6 +59,7 @@ const LONGEST_PAST_SECONDS = 5 * 365 * 24 * 60 * 60;
 export function createStore({ now = Date.now, onChange = () => {} }: StoreOptions = {}): Store {
   const tables = new Map<string, Table>();
   const timesToLive = new Map<string, string>();
+  const createdAtMs = new Map<string, number>();
   const once = createIdempotency(now);
   let latest = 0;
 
@@ -68,9 +71,10 @@ export function createStore({ now = Date.now, onChange = () => {} }: StoreOption
     return noted;
   };
 
-  const describe = ({ input, rows, stream }: Table): object => ({
+  const describe = ({ name, input, rows, stream }: Table): object => ({
     ...input,
     TableStatus: 'ACTIVE',
+    ...(createdAtMs.has(name) && { CreationDateTime: Number(createdAtMs.get(name)) / 1000 }),
     ItemCount: rows.size,
     ...(stream !== undefined && { LatestStreamArn: stream.arn }),
   });
@@ -86,6 +90,7 @@ export function createStore({ now = Date.now, onChange = () => {} }: StoreOption
       const table = createTable(input, noteChange);
       if (tables.has(table.name)) throw resourceInUse(table.name);
       tables.set(table.name, table);
+      createdAtMs.set(table.name, now());
       return { TableDescription: describe(table) };
     },
     DescribeTable: (input: DescribeTableCommandInput) => ({ Table: describe(findTable(tables, input.TableName)) }),
@@ -134,6 +139,7 @@ export function createStore({ now = Date.now, onChange = () => {} }: StoreOption
       // The cast is safe because each action validates its own input.
       return (action as (input: object) => object)(input);
     },
+    createdAtMs,
     table: (name) => findTable(tables, name),
     expire() {
       const nowSeconds = now() / 1000;

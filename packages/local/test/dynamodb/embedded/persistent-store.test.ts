@@ -57,6 +57,17 @@ const imagesOf = (records: readonly StreamRecord[]) =>
   records.map(({ dynamodb: { OldImage, NewImage } }) => [OldImage?.n.N, NewImage?.n.N]);
 
 describe('a persistent store', () => {
+  it("keeps a table's creation time when reopened, and invents none for a table of an earlier release", () => {
+    const describeTable = () => Object(open().run('DescribeTable', { TableName })).Table;
+    const createdAtSeconds = now / 1000;
+    createTable(open());
+    now += DAY_MS;
+
+    expect(describeTable().CreationDateTime).toBe(createdAtSeconds);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/,"atMs":\d+/, ''));
+    expect(describeTable()).not.toHaveProperty('CreationDateTime');
+  });
+
   it('restores the last 24 hours of the stream when reopened, including old images', () => {
     const store = open();
     const arn = createTable(store);
