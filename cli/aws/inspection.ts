@@ -13,6 +13,7 @@ import {
 } from '@aws-sdk/client-lambda';
 import { once } from '../../lambda/core/once.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
+import { type HistoryConfig, readHistoryConfig } from '../../lambda/environment.ts';
 import { withExplainedErrors } from './explain-error.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import type { Resources } from './resources.ts';
@@ -22,6 +23,14 @@ export type OwnTable = 'inbox' | 'outbox' | 'sequences';
 
 /** The event source of a mapping. */
 export type MappingOrigin = 'events queue' | 'outbox stream' | 'outbox queue' | 'deliveries queue' | 'history queue';
+
+/** What determines how far back event history reaches. */
+export interface HistorySpan {
+  /** When the history table was created. */
+  readonly createdAt: EpochMs;
+  readonly inboxCreatedAt: EpochMs;
+  readonly days: HistoryConfig['days'];
+}
 
 export type Inspection = ReturnType<typeof createInspection>;
 
@@ -57,16 +66,30 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
     );
   }
 
+  const describeTable = (table: string) =>
+    withExplainedErrors(
+      { service: 'dynamodb', action: 'DescribeTable', resource: `table ${table}`, isLocal },
+      async () => (await dynamodb.send(new DescribeTableCommand({ TableName: table }))).Table,
+    );
+
   return {
+    /** `undefined` if history is off, or if the deployment does not report all of it. */
+    async historySpan(): Promise<HistorySpan | undefined> {
+      if (resources.historyTable === undefined) return undefined;
+      const createdAt = (await describeTable(resources.historyTable))?.CreationDateTime;
+      const inboxCreatedAt = (await describeTable(resources.inboxTable))?.CreationDateTime;
+      const days = readHistoryConfig((await describeWorker())?.Environment?.Variables ?? {})?.days;
+      if (createdAt === undefined || inboxCreatedAt === undefined || days === undefined) return undefined;
+      return { createdAt: epochMs(createdAt.getTime()), inboxCreatedAt: epochMs(inboxCreatedAt.getTime()), days };
+    },
     /** The Regions of a table's replicas, excluding the table's own Region. */
-    replicaRegions: (table: OwnTable): Promise<readonly string[]> =>
-      askTable('DescribeTable', table, async () => {
-        const { Table: described } = await dynamodb.send(new DescribeTableCommand({ TableName: nameOf(table) }));
-        const own = described?.TableArn?.split(':')[3];
-        return (described?.Replicas ?? []).flatMap(({ RegionName: region }) =>
-          region === undefined || region === own ? [] : [region],
-        );
-      }),
+    async replicaRegions(table: OwnTable): Promise<readonly string[]> {
+      const described = await describeTable(nameOf(table));
+      const own = described?.TableArn?.split(':')[3];
+      return (described?.Replicas ?? []).flatMap(({ RegionName: region }) =>
+        region === undefined || region === own ? [] : [region],
+      );
+    },
     /** The inbox table's TTL setting. `attribute` is absent while TTL is disabled. */
     timeToLive: (): Promise<{ readonly status: string; readonly attribute: string | undefined }> =>
       askTable('DescribeTimeToLive', 'inbox', async () => {

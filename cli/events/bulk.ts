@@ -53,7 +53,8 @@ export type EventResult = Pick<ActionResult, 'key' | 'ok'> & { readonly message?
 export interface Explanation<Event extends KnownEvent> {
   /** Called for each candidate of the preview. */
   add(candidate: Candidate<Event>): void;
-  print(): Promise<void>;
+  /** @returns `false` if the selection may lack events. */
+  print(): Promise<boolean>;
 }
 
 export interface BulkPlan<Event extends KnownEvent> {
@@ -108,7 +109,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   const total = Math.min(eligible, limit);
   preview(terminal, first, previewLine, total);
   if (eligible === 0 && skipped.size === 0) await explainNoMatch?.(terminal);
-  await explanation?.print();
+  if ((await explanation?.print()) === false) isComplete = false;
   if (warning !== undefined && warned > 0) terminal.note(`Warning: ${warning.describe(warned)}`);
   for (const [why, count] of skipped) terminal.note(`Skipping ${countOf(count)}: ${why}`);
   terminal.note(`${countOf(total)} to ${verb.toLowerCase()}.`);

@@ -7,6 +7,7 @@ import type { HistoryServices } from '../records/event-services.ts';
 import type { RecordedEvent } from '../records/event-summary.ts';
 import { countOf } from '../records/report.ts';
 import type { Explanation } from './bulk.ts';
+import { checkHistoryStart } from './history-start.ts';
 import type { WatchedFilter } from './watch-filter.ts';
 
 /** The selected events of one release and type. */
@@ -27,6 +28,7 @@ export function explainSelection(
   const groups = new Map<string, Group>();
   const counts = { done: 0, unfinished: 0, 'not checked': 0, 'left out': 0 };
   let hasMatch = false;
+  let firstAt: EpochMs | undefined;
 
   async function printGroups(): Promise<void> {
     const deployed = await services.deployment.release().catch((error: unknown) => {
@@ -54,8 +56,10 @@ export function explainSelection(
       counts[progress] += 1;
       hasMatch ||= inbox !== undefined;
       const application = inbox?.row.application;
-      if (application === undefined || progress === 'left out' || progress === 'not checked') return;
+      if (application === undefined || progress === 'not checked') return;
       const { release, at } = application;
+      firstAt = epochMs(Math.min(firstAt ?? at, at));
+      if (progress === 'left out') return;
       const [type] = record.types;
       const key = JSON.stringify([release, type]);
       const { count = 0, first = at, last = at } = groups.get(key) ?? {};
@@ -79,6 +83,7 @@ export function explainSelection(
       }
       const parts = Object.entries(counts).filter(([progress, count]) => progress !== 'left out' || count > 0);
       terminal.note(`Before this run: ${parts.map(([progress, count]) => `${count} ${progress}`).join(', ')}.`);
+      return checkHistoryStart(services, filter, firstAt, terminal);
     },
   };
 }

@@ -57,7 +57,13 @@ export function historyGrants({
     ],
     reconcile: [withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem'])],
     operator: [
-      withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:UpdateItem']),
+      // `DescribeTable` names no attributes, so it meets the conditions. A statement of its own would repeat the ARN.
+      withoutPayloads(table, [
+        'dynamodb:GetItem',
+        'dynamodb:BatchGetItem',
+        'dynamodb:UpdateItem',
+        'dynamodb:DescribeTable',
+      ]),
       // A wildcard is safe, because the indexes contain only keys. Listing all seven indexes would use a quarter of a
       // managed policy's size limit.
       query(['*']),

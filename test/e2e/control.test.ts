@@ -131,3 +131,13 @@ it('`events retry` needs only the operator policy, and `events park` also needs 
   await expect.poll(() => applied, POLLING).toEqual(['good']);
   expect((await run('dlq list')).said).toMatch(/operator +stripe poison/);
 });
+
+it('`events replay` finds when history begins with only the operator policy', async () => {
+  const denied = [...operator.denied];
+
+  const { code, said } = await run('events replay --release other --reason test --yes');
+
+  const start = Date.parse(/History begins at (\S+),/.exec(said)?.[1] ?? '');
+  expect([code, operator.denied]).toEqual([0, denied]);
+  expect(Date.now() - start).toBeLessThan(3_600_000);
+});

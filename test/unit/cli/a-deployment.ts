@@ -139,6 +139,7 @@ const healthyInspection = (): Writable<Inspection> => ({
   timeToLive: async () => ({ status: 'ENABLED', attribute: 'expiresAt' }),
   hasPointInTimeRecovery: async () => true,
   mappings: async () => ({ 'events queue': [ENABLED], 'outbox stream': [ENABLED], 'outbox queue': [] }),
+  historySpan: async () => undefined,
   workerModifiedAt: async () => undefined,
   unreservedConcurrency: async () => 1000,
   workEnvironment: async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: '90' }),

@@ -1,0 +1,91 @@
+import { describe, expect, it } from 'vitest';
+import { days, hours, plus, seconds, toIso } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
+
+const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
+const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
+const GAP = 'Not checked: events from before history began';
+
+type Ledger = Awaited<ReturnType<typeof aLedger>>;
+
+/** History's table was created an hour ago, and the inbox `olderByMs` before that. Returns when history begins. */
+function enableHistoryLate(h: Ledger, olderByMs: number = days(1), kept: number | 'forever' = 30): string {
+  const history = plus(h.clock.now(), -hours(1));
+  const inbox = plus(history, -olderByMs);
+  h.inspection.historySpan = async () => ({ inboxCreatedAt: inbox, createdAt: history, days: kept });
+  return toIso(history);
+}
+
+describe.each([REPAIR, REPLAY])('%s', (line) => {
+  it('does not report success for a release that ran before history was enabled', async () => {
+    const h = await aLedger();
+    h.release('fixed', TENFOLD);
+    await h.pay('after');
+    const start = enableHistoryLate(h);
+
+    const { code, notes } = await h.run(line);
+
+    expect([code, notes]).toEqual([2, expect.stringContaining(GAP)]);
+    expect(notes).toContain(`History begins at ${start}, and lacks any period in which a source had history: false.`);
+  });
+
+  it('queues what history still has, with exit code 2, if --from is before its retention', async () => {
+    const h = await aLedger();
+    const createdAt = h.clock.now();
+    h.inspection.historySpan = async () => ({ inboxCreatedAt: createdAt, createdAt, days: 30 });
+    h.release('bad', { on: { paid: credit(10) } });
+    await h.pay('lost');
+    await h.passDays(40);
+    await h.pay('kept');
+    h.release('fixed', TENFOLD);
+
+    const { code, notes, printed } = await h.run(`${line} --from ${toIso(createdAt)}`);
+
+    expect([code, printed.length, notes]).toEqual([2, 1, expect.stringContaining(GAP)]);
+    expect(notes).toContain(`History begins at ${toIso(plus(h.clock.now(), -days(30)))}`);
+  });
+});
+
+describe('the time before history began', () => {
+  it.each([
+    [seconds(300), 0],
+    [seconds(300) + 1, 2],
+  ])('with an inbox that is %i ms older gives exit code %i', async (olderByMs, code) => {
+    const h = await aLedger();
+    h.release('bad', TENFOLD);
+    await h.pay('first');
+    enableHistoryLate(h, olderByMs, 'forever');
+
+    expect((await h.run(REPAIR)).code).toBe(code);
+  });
+
+  it.each(['--from', '--applied-after'])('is outside a selection whose %s is not before it', async (flag) => {
+    const h = await aBadRelease();
+    const start = enableHistoryLate(h);
+    const earlier = new Date(Date.parse(start) - 1).toISOString();
+
+    expect((await h.run(`${REPAIR} ${flag} ${start}`)).code).toBe(0);
+    expect((await h.run(`${REPAIR} ${flag} ${earlier}`)).code).toBe(2);
+  });
+
+  it('is outside a release that followed another, even if the filters exclude the events of that one', async () => {
+    const h = await aBadRelease();
+    h.release('bad');
+    await h.deliver('b3', 'paid', { customer: 'cus_8' }, 'ledger');
+    h.release('fixed', TENFOLD);
+    enableHistoryLate(h);
+
+    expect((await h.run(`${REPAIR} --tag cus_8`)).code).toBe(0);
+    expect((await h.run('events repair tenfold --release good --yes')).code).toBe(2);
+  });
+
+  it("is unknown under an earlier release's policy, and the command continues", async () => {
+    const h = await aBadRelease();
+    h.inspection.historySpan = () => Promise.reject(new UserError('Access denied: dynamodb:DescribeTable'));
+
+    const { code, notes, printed } = await h.run(REPAIR);
+
+    expect([code, printed.length, notes]).toEqual([0, 2, expect.stringContaining('The start of history is unknown')]);
+  });
+});
