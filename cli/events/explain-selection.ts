@@ -1,13 +1,15 @@
 /** Shows what `events repair` and `events replay` understood and selected, before they ask. */
+import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { printable } from '../base/printable.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import type { RecordedEvent } from '../records/event-summary.ts';
-import { countOf } from '../records/report.ts';
+import { type RecordedEvent, splitKey } from '../records/event-summary.ts';
+import { countOf, nameOf } from '../records/report.ts';
 import type { Explanation } from './bulk.ts';
 import { checkHistoryStart } from './history-start.ts';
+import { REUSED_STEP } from './select-applied.ts';
 import type { WatchedFilter } from './watch-filter.ts';
 
 /** The selected events of one release and type. */
@@ -54,9 +56,11 @@ export function explainSelection(
     add({ event: { record, inbox }, skip }) {
       const progress = skip?.countsAs ?? 'unfinished';
       counts[progress] += 1;
+      // No filter lists these events, so each one is named.
+      if (skip === REUSED_STEP) terminal.note(`Not checked: ${nameOf(splitKey(record.key))}`);
       hasMatch ||= inbox !== undefined;
       const application = inbox?.row.application;
-      if (application === undefined || progress === 'not checked') return;
+      if (!matchesApplication(application, filter) || application === undefined) return;
       const { release, at } = application;
       firstAt = epochMs(Math.min(firstAt ?? at, at));
       if (progress === 'left out') return;

@@ -20,7 +20,7 @@ import type { EventFilter } from '../records/search-history.ts';
 import { markQueued } from '../records/update-record.ts';
 import type { Candidate, Skip } from './bulk.ts';
 import type { ActionResult } from './resolve-parked.ts';
-import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied } from './select-applied.ts';
+import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
 
 /** A deployed repair. */
 export interface Repair {
@@ -44,7 +44,7 @@ export async function* selectRepairable(
     const events = page.filter(({ record }) => sources.has(splitKey(record.key).source));
     const repairs = await readRepairs(services, events.filter(handles).map(keyOf));
     for (const event of events) {
-      if (handles(event)) yield { event, skip: skipOfRepair(repairs.get(keyOf(event))) ?? skipOfEvent(event) };
+      if (handles(event)) yield { event, skip: skipOfRepair(repairs.get(keyOf(event))) ?? skipOfEvent(event, filter) };
       else if (event.inbox !== undefined) yield { event, skip: OTHER_TYPE };
     }
   }
@@ -69,8 +69,10 @@ function skipOfRepair(repair: KnownEvent | undefined): Skip | undefined {
   }
 }
 
-function skipOfEvent(event: RecordedEvent): Skip | undefined {
+function skipOfEvent(event: RecordedEvent, filter: EventFilter): Skip | undefined {
   if (event.inbox === undefined) return NOT_CHECKED;
+  const ofStep = skipOfStep(event, filter);
+  if (ofStep !== undefined) return ofStep;
   if (event.inbox.row.status !== 'processed') return { why: 'they were cleared for a replay' };
   return hasPayload(event) ? undefined : NO_PAYLOAD;
 }

@@ -7,6 +7,7 @@
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { releasesOfSteps } from '../../lambda/core/inbox/step-record.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -19,6 +20,31 @@ export const NOT_CHECKED: Skip = {
   why: 'not checked, because the inbox row that recorded the application has expired. To leave out older events, add --from',
   countsAs: 'not checked',
 };
+
+export const REUSED_STEP: Skip = {
+  why: 'not checked, because another release applied them with a step result of the selected one. Check what those steps did',
+  countsAs: 'not checked',
+};
+
+const HOLDS_STEP: Skip = {
+  why: 'they are not applied yet, and will reuse a step result of the selected release',
+  isExpected: true,
+};
+
+/** The reason to skip an event that the selected release has not applied, but of which it ran a step. */
+export function skipOfStep(event: RecordedEvent, filter: EventFilter): Skip | undefined {
+  const { release, appliedAfter } = filter;
+  if (event.inbox === undefined || release === undefined) return undefined;
+  const { application, steps } = event.inbox.row;
+  if (application === undefined) {
+    const isWaiting = statusOf(event) !== 'discarded' && !isBeingReplayed(event.inbox, filter);
+    return isWaiting && releasesOfSteps(steps).includes(release) ? HOLDS_STEP : undefined;
+  }
+  // A step runs before its commit, so only the start of a period can rule it out.
+  return application.stepReleases?.includes(release) === true && application.at >= (appliedAfter ?? 0)
+    ? REUSED_STEP
+    : undefined;
+}
 
 export const NO_PAYLOAD: Skip = { why: 'history has no payload' };
 
@@ -46,7 +72,8 @@ export function requireApplicationFilter(
 
 /**
  * Yields a page at a time, oldest first: the processed and cleared events whose application matches, and those whose
- * application is unknown, because they are archived or their replay is unfinished.
+ * application is unknown, because they are archived or their replay is unfinished. It also yields the
+ * events for which {@link skipOfStep} has a reason.
  */
 export async function* selectApplied(
   services: HistoryServices,
@@ -59,7 +86,7 @@ export async function* selectApplied(
     yield events.filter((event) => {
       if (event.record.itemIndex === 'all' || isRepairSource(splitKey(event.record.key).source)) return false;
       if (event.inbox === undefined) return statusOf(event) === 'archived';
-      if (isBeingReplayed(event.inbox, filter)) return true;
+      if (isBeingReplayed(event.inbox, filter) || skipOfStep(event, filter) !== undefined) return true;
       return matchesApplication(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
     });
   }

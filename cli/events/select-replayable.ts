@@ -10,7 +10,7 @@ import { findRepairs, keysOf } from '../records/find-repairs.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import type { EventFilter } from '../records/search-history.ts';
 import type { Candidate, Skip } from './bulk.ts';
-import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied } from './select-applied.ts';
+import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
 
 export interface ReplayChecks {
   /** The deployed sources, if they can be read. */
@@ -34,6 +34,8 @@ export async function* selectReplayable(
     const isProcessed = inbox.row.status === 'processed';
     if (isProcessed && keysOf(event).some((key) => repaired.has(key)))
       return { why: 'they have a repair', isExpected: true, countsAs: 'left out' };
+    const ofStep = skipOfStep(event, filter);
+    if (ofStep !== undefined) return ofStep;
     if (statusOf(event) === 'discarded')
       return { why: 'their replay was discarded', isExpected: true, countsAs: 'left out' };
     if (statusOf(event) === 'parked') return { why: `their replay is parked. See why with: ${suggest('dlq list')}` };

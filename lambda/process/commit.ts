@@ -18,6 +18,7 @@ import { isOncehookError, OncehookError } from '../core/errors.ts';
 import { ConditionFailed } from '../core/handler/handler-errors.ts';
 import type { CommitRequest } from '../core/inbox/commit-request.ts';
 import { expiryOf } from '../core/inbox/dedup-window.ts';
+import { releasesOfSteps } from '../core/inbox/step-record.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
 import { toFailure } from './handler/handle.ts';
@@ -181,7 +182,11 @@ async function send(
   const committedAt = deps.clock.now();
   const expiresAt = expiryOf(committedAt, deps.window);
   const application = { token: claim.token, at: applied.at ?? committedAt, release: applied.release };
-  const notes = { ...claim.notes, application };
+  const stepReleases = releasesOfSteps(steps).filter((release) => release !== applied.release);
+  const notes = {
+    ...claim.notes,
+    application: stepReleases.length === 0 ? application : { ...application, stepReleases },
+  };
   const request = { ...work, claim: { ...claim, notes }, committedAt, expiresAt, warnings: [...warnings] };
   onCommit?.({
     application,

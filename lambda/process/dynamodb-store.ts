@@ -49,6 +49,7 @@ async function runOnce(run: Run): Promise<RunResult> {
       clock,
       telemetry,
       retry,
+      release: deps.release,
       checkpoint: invocation.checkpoint,
       findTwin: twinOf,
       // If a recorded read has changed, no step may start. The handler runs only to reveal its `alsoOnce` name, because

@@ -103,3 +103,19 @@ it('db.route runs once more for the events of a period, if the replay is killed 
   expect(step).toBeGreaterThan(8);
   expect(Object.values(await balances())).toEqual(Array(4 * step).fill(1));
 });
+
+it('a SQL handler that committed with a step of the selected release is not checked', async () => {
+  const { db } = await aDatabase();
+  const paid = (apply: () => Promise<void>) =>
+    db.handler({ prepare: (_event, work) => work.step('grant', async () => 1000), apply });
+  const h = await aLedger();
+  h.release('bad', { on: { paid: paid(() => Promise.reject(new Error('down'))) } });
+  await h.pay('e1');
+  h.release('fixed', { on: { paid: paid(async () => {}) } });
+  h.clock.advance(hours(1));
+  await h.workAll();
+
+  const { code, notes } = await h.run('events replay --source ledger --release bad --reason again --yes');
+
+  expect([code, notes]).toEqual([2, expect.stringContaining('Not checked: ledger e1')]);
+});

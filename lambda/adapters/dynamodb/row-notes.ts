@@ -186,8 +186,12 @@ function operatorParkOf(row: Fields): RowNotes['operatorPark'] {
 
 /** Stores only what the row's `claimToken` and `processedAt` do not say, which may be nothing. */
 function encodeApplication({ claim, committedAt }: CommitRequest): AttributeChange {
-  const { release, at = committedAt } = claim.notes.application ?? {};
-  const known = { ...(release !== undefined && { release }), ...(at !== committedAt && { at: toIso(at) }) };
+  const { release, stepReleases, at = committedAt } = claim.notes.application ?? {};
+  const known = {
+    ...(release !== undefined && { release }),
+    ...(stepReleases !== undefined && { stepReleases }),
+    ...(at !== committedAt && { at: toIso(at) }),
+  };
   return setIf(Object.keys(known).length > 0, { by: claim.token, ...known });
 }
 
@@ -204,10 +208,15 @@ function applicationOf(row: Fields): Application | undefined {
   // Marker and `alsoOnce` rows are also `processed`, but belong to another event.
   if (finish['was'] !== 'processed' || appliedAs !== undefined) return undefined;
   const stored: Fields = Object(row['applied']);
-  const { at = finish['processedAt'], release }: Fields = stored['by'] === claimToken ? stored : {};
+  const { at = finish['processedAt'], release, stepReleases }: Fields = stored['by'] === claimToken ? stored : {};
   const time = Date.parse(String(at));
   if (Number.isNaN(time)) return undefined;
-  return { token: String(claimToken), at: epochMs(time), release: typeof release === 'string' ? release : undefined };
+  return {
+    token: String(claimToken),
+    at: epochMs(time),
+    release: typeof release === 'string' ? release : undefined,
+    stepReleases: textsOf(stepReleases),
+  };
 }
 
 /** An entry without a readable time is omitted. */

@@ -8,6 +8,8 @@ export interface Application {
   readonly at: EpochMs;
   /** The deployment's `release` at that time. Absent if it was not recorded. */
   readonly release: string | undefined;
+  /** The other releases that ran steps whose results the commit had. Absent if there are none. */
+  readonly stepReleases?: readonly string[] | undefined;
 }
 
 /** What a commit records about the code that made its writes. `at` is needed only if they preceded the processed mark. */

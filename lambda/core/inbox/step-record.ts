@@ -17,6 +17,8 @@ export interface StepRecord {
   /** The step's result, if it had one. */
   readonly value?: unknown;
   readonly finishedAt: string;
+  /** The deployment's `release` when the step ran. Absent if it was not recorded. */
+  readonly release?: string;
   /** Why the result could not be stored. The step ran, so it must not run again. */
   readonly unstorable?: string;
   /** The `work.get` reads that the step may have acted on, except those recorded with an earlier step. */
@@ -40,6 +42,11 @@ export const stepOf = (recordName: string): string => recordName.replace(/ .*/, 
 export const finishedSteps = <Step>(steps: Readonly<Record<string, Step>>): readonly (readonly [string, Step])[] =>
   Object.entries(steps).filter(([name]) => stepOf(name) === name);
 
+/** The releases that ran the finished steps. */
+export const releasesOfSteps = (steps: Readonly<Record<string, StepRecord>>): readonly string[] => [
+  ...new Set(finishedSteps(steps).flatMap(([, { release }]) => release ?? [])),
+];
+
 /** A result is nested in its record, and the record in the row's `steps`. */
 const DEPTH_OF_RESULT = 2;
 
@@ -50,7 +57,7 @@ export const encodeStepRecord = ({ value, ...rest }: StepRecord): AttributeValue
 
 /** @throws OncehookError `ROW_UNREADABLE` */
 export function decodeStepRecord(stored: unknown): StepRecord {
-  const { value, json, finishedAt, unstorable, reads }: Readonly<Record<string, unknown>> = Object(stored);
+  const { value, json, finishedAt, release, unstorable, reads }: Readonly<Record<string, unknown>> = Object(stored);
   if (typeof finishedAt !== 'string') {
     throw new OncehookError('ROW_UNREADABLE', 'an inbox row has a step without a finish time', { retryable: false });
   }
@@ -58,6 +65,7 @@ export function decodeStepRecord(stored: unknown): StepRecord {
     ...(value === undefined ? {} : { value }),
     ...(typeof json === 'string' ? { value: parseJson(json) } : {}),
     finishedAt,
+    ...(typeof release === 'string' ? { release } : {}),
     ...(typeof unstorable === 'string' ? { unstorable } : {}),
     ...(Array.isArray(reads) ? { reads } : {}),
   };

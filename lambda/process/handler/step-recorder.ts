@@ -23,6 +23,8 @@ const MAX_STEPS_BYTES = 32 * 1024;
 export interface RecorderDeps {
   readonly inbox: Pick<InboxStore, 'recordStep'>;
   readonly clock: Pick<Clock, 'now'>;
+  /** Names the deployed code. */
+  readonly release?: string | undefined;
   /** Retries a request after throttling, a conflict or a timeout. */
   readonly retry: <T>(request: () => Promise<T>) => Promise<T>;
   /** The guarded reads that have completed so far. */
@@ -64,7 +66,12 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
 
   const encode = (name: string, value: unknown): AttributeValue => {
     const reads = newReads(name);
-    const ran = { finishedAt: toIso(deps.clock.now()), ...(reads.length === 0 ? {} : { reads }) };
+    const { release } = deps;
+    const ran = {
+      finishedAt: toIso(deps.clock.now()),
+      ...(release === undefined ? {} : { release }),
+      ...(reads.length === 0 ? {} : { reads }),
+    };
     try {
       const encoded = encodeStepRecord({ value, ...ran });
       const total = bytes + resultBytes(name, { value, ...ran });
@@ -122,8 +129,8 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
   };
 }
 
-/** The size that counts toward the limit. Recorded reads are Oncehook's own data, and do not count. */
-const resultBytes = (name: string, { reads: _reads, ...result }: StepRecord): number =>
+/** The size that counts toward the limit. Recorded reads and the release are Oncehook's own data, and do not count. */
+const resultBytes = (name: string, { reads: _reads, release: _release, ...result }: StepRecord): number =>
   stepOf(name) === name ? sizeOfItem({ [name]: encodeStepRecord(result) }) : 0;
 
 /** @throws OncehookError `INVALID_WORK` if the step's result could not be stored. */

@@ -4,7 +4,9 @@ import * as api from '../../../lambda/oncehook.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { EVENTS, type Receiver } from '../../support/receiver.ts';
 import { aConsumer, addAmount } from '../../unit/consume/a-consumer.ts';
+import { aStepOfABadRelease } from '../../unit/history/a-bad-release.ts';
 import { aHistory } from '../../unit/history/a-history.ts';
+import { SHOP } from '../../unit/receive/a-receiver.ts';
 import { createApplication, workUntil } from '../backlog/scenario.ts';
 import { loadRuntime } from './previous-runtime.ts';
 
@@ -59,6 +61,33 @@ it('the previous CLI lists a failed event', async () => {
     0,
     { eventId: 'e1', status: 'failed' },
   ]);
+});
+
+it('the previous worker reuses a step that names its release', async () => {
+  const h = await aStepOfABadRelease();
+  const results: unknown[] = [];
+  const paid: api.Handler = async (_event, work) => void results.push(await work.step('grant', async () => 100));
+  const sources = previous.defineSources({ ledger: { provider: previous.hmac(SHOP), on: { paid } } });
+  const work = previous.createWorkFunction(CONFIG, { ...partsOf(h), sources, sqs: h.queues.client });
+  expect(await h.stage.items('inbox')).toMatchObject([{ steps: { grant: { release: 'bad' } } }]);
+  h.clock.advance(3_600_000);
+
+  await work({ Records: [h.queues.receive(EVENTS, 720_000)] }, invocationOf(h));
+
+  expect([results, await h.stage.items('inbox')]).toMatchObject([[1000], [{ status: 'processed' }]]);
+});
+
+it("the previous CLI selects by release a row that names its steps' releases", async () => {
+  const h = await aStepOfABadRelease();
+  await h.retry();
+  const inbox = async () => previous.createOperatorInbox({ client: h.stage.client, table: TABLES.inbox });
+  const { context, printed } = h.operate();
+  const openDeployment = async () => ({ ...h.deployment, inbox });
+
+  await previous.run('events list --release fixed --json --stack Test'.split(' '), { ...context, openDeployment });
+
+  expect(await h.stage.items('inbox')).toMatchObject([{ applied: { stepReleases: ['bad'] } }]);
+  expect(printed.map((line) => JSON.parse(line))).toMatchObject([{ eventId: 'e1', release: 'fixed' }]);
 });
 
 it('the previous consumer does not apply a consumed message again', async () => {

@@ -1,3 +1,4 @@
+import { hours } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac, type Source, type SourceDefinition } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { SHOP } from '../receive/a-receiver.ts';
@@ -80,4 +81,23 @@ export async function aBadRelease(fixed: Definition = TENFOLD) {
   h.release('fixed', fixed);
   await h.pay('after');
   return h;
+}
+
+/** The release `bad` has recorded a step of `e1` and then failed. The deployed release commits at the next attempt. */
+export async function aStepOfABadRelease() {
+  const h = await aLedger();
+  const paid: Handler = async (_event, work) => {
+    await work.step('grant', async () => 1000);
+    throw new Error('down');
+  };
+  h.release('bad', { on: { paid } });
+  await h.pay('e1');
+  h.release('fixed', { on: { paid: (_event, work) => work.step('grant', async () => {}) }, ...TENFOLD });
+  return {
+    ...h,
+    async retry(): Promise<void> {
+      h.clock.advance(hours(1));
+      await h.workAll();
+    },
+  };
 }
