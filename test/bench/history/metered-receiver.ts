@@ -1,0 +1,110 @@
+/** The real receiver and worker with history, for one Stripe event, on a DynamoDB that counts what AWS would bill. */
+import { createHmac } from 'node:crypto';
+import { startInvocation, systemChance, systemClock } from '../../../lambda/adapters/system.ts';
+import { HISTORY } from '../../../lambda/contract.ts';
+import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
+import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
+import type { Sources } from '../../../lambda/oncehook.ts';
+import type { Item } from '../../../packages/local/dynamodb/embedded/attribute-value.ts';
+import { itemSize } from '../../../packages/local/dynamodb/embedded/item-size.ts';
+import { toApiEvent } from '../../support/api-event.ts';
+import { CONFIG, TABLES } from '../../support/config.ts';
+import { HISTORY_CONFIG, INDEXES } from '../../support/history-table.ts';
+import { createMemoryBodies } from '../../support/memory-bodies.ts';
+import { createMemoryQueues } from '../../support/memory-queues.ts';
+import { tables } from '../tables.ts';
+import { clientOf, createHistoryStore } from './store.ts';
+
+const SECRET = 'whsec_benchmark-secret';
+
+export interface BilledRequest {
+  /** The table, or one for each item of a transaction. */
+  readonly tables: readonly string[];
+  readonly readUnits: number;
+  readonly writeUnits: number;
+}
+
+/** Each table must hold at most one item, because writes are billed by the size of its first. */
+export function createMeteredReceiver(sources: Sources, effects: boolean) {
+  const store = createHistoryStore();
+  for (const table of tables) if (table.TableName === TABLES.accounts) store.run('CreateTable', table);
+  const stored = (table: string): Item => structuredClone([...store.table(table).rows.values()][0] ?? {});
+
+  /** Delivers the event, lets the worker run it if it was queued, and returns the DynamoDB requests in order. */
+  async function deliver(body: string): Promise<readonly BilledRequest[]> {
+    const requests: BilledRequest[] = [];
+    const dynamodb = clientOf((action, input) => {
+      const named = tablesOf(input);
+      const before = named.map(stored);
+      try {
+        return store.run(action, input);
+      } finally {
+        // A write whose condition fails is billed too.
+        const units = named.reduce((sum, table, n) => sum + unitsOf(before[n] ?? {}, stored(table)), 0);
+        requests.push(
+          action === 'GetItem'
+            ? { tables: named, readUnits: 'ConsistentRead' in input ? 1 : 0.5, writeUnits: 0 }
+            : { tables: named, readUnits: 0, writeUnits: action === 'TransactWriteItems' ? 2 * units : units },
+        );
+      }
+    });
+    const queues = createMemoryQueues(systemClock);
+    const { objects } = createMemoryBodies();
+    const config = { ...CONFIG, maxBodyBytes: Buffer.byteLength(body) };
+    const parts = {
+      sources,
+      telemetry: { eventEnded() {}, deliveryRejected() {}, attemptMeasured() {}, warn: console.error },
+      clock: systemClock,
+      chance: systemChance,
+      dynamodb,
+      sqs: queues.client,
+      secretsManager: { send: async () => ({ SecretString: JSON.stringify({ stripe: [SECRET] }) }) },
+      bodies: objects,
+      history: { ...HISTORY_CONFIG, effects, objects },
+      exchange: () => Promise.reject(new Error('Stripe needs no provider documents')),
+    };
+    const t = Math.floor(Date.now() / 1000);
+    const headers = {
+      'stripe-signature': `t=${t},v1=${createHmac('sha256', SECRET).update(`${t}.${body}`).digest('hex')}`,
+    };
+    const invocation = startInvocation(60_000);
+    await createReceiveFunction(config, parts)(toApiEvent('stripe', { body, headers }), invocation);
+    const message = queues.receive(CONFIG.eventsQueueUrl, 60_000);
+    if (message !== undefined) await createWorkFunction(config, parts)({ Records: [message] }, invocation);
+    invocation.end();
+    return requests;
+  }
+
+  return { deliver, stored };
+}
+
+interface RequestInput {
+  readonly TableName?: string;
+  readonly TransactItems?: readonly Readonly<Record<string, RequestInput>>[];
+}
+
+const tablesOf = ({ TableName, TransactItems = [] }: RequestInput): readonly string[] =>
+  TableName === undefined ? TransactItems.flatMap((item) => Object.values(item).flatMap(tablesOf)) : [TableName];
+
+/** A history item's entry in an index. */
+export const entryOf = (item: Item, index: string): Item | undefined =>
+  index in item
+    ? Object.fromEntries(
+        Object.entries(item).filter(([name]) => [index, HISTORY.partitionKey, HISTORY.indexSortKey].includes(name)),
+      )
+    : undefined;
+
+/**
+ * Counts write units: one per KB of the whole item, rounded up, and one for each index entry that is added or removed.
+ *
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/read-write-operations.html
+ */
+function unitsOf(before: Item, after: Item): number {
+  const changed = INDEXES.flatMap((name) => {
+    const entries = [entryOf(before, name), entryOf(after, name)];
+    return JSON.stringify(entries[0]) === JSON.stringify(entries[1])
+      ? []
+      : entries.filter((entry) => entry !== undefined);
+  });
+  return Math.ceil(Math.max(itemSize(before), itemSize(after)) / 1024) + changed.length;
+}
