@@ -145,7 +145,7 @@ export interface SettingsProps {
   /**
    * Stores each event's payload, tags and failed attempts, for search, export, backfill and replay. `days` is the
    * retention, by default the dedup window. Parked events do not expire. `effects` also records what each event wrote,
-   * with one more request.
+   * with one more write, which DynamoDB bills on the whole history item, including its payload.
    *
    * @default false
    */

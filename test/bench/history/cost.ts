@@ -2,10 +2,12 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { HISTORY } from '../../../lambda/contract.ts';
-import { defineSources, stripe } from '../../../lambda/oncehook.ts';
+import { defineSources, type Handler, stripe } from '../../../lambda/oncehook.ts';
+import type { Item } from '../../../packages/local/dynamodb/embedded/attribute-value.ts';
 import { itemSize } from '../../../packages/local/dynamodb/embedded/item-size.ts';
+import { TABLES } from '../../support/config.ts';
 import { HISTORY_CONFIG, INDEXES } from '../../support/history-table.ts';
-import { createMeteredReceiver, entryOf } from './metered-receiver.ts';
+import { type BilledRequest, createMeteredReceiver, entryOf } from './metered-receiver.ts';
 
 /** On-demand prices in us-east-1, in dollars. @see https://aws.amazon.com/dynamodb/pricing/on-demand/ */
 const PRICE = { millionWrites: 0.625, millionReads: 0.125, gibMonth: 0.25 };
@@ -34,34 +36,47 @@ function anInvoice(type: string): string {
 }
 
 export interface HistoryCost {
-  readonly gzippedBytes: number;
   readonly writeUnits: number;
   /** The cost of a million events that are kept for 30 days. */
   readonly dollars: number;
 }
 
-/** @param path `duplicate` is a second delivery of a queued event, which stores nothing more. */
-export async function measureCost(path: 'inline' | 'ignored' | 'queued' | 'duplicate'): Promise<HistoryCost> {
+const writeOneItem: Handler = async (_event, work) => {
+  work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: 'one' } } });
+};
+
+/**
+ * @param path `effects` is an inline event whose effects are recorded. `duplicate` is a second delivery of a queued
+ * event, which stores nothing more.
+ */
+export async function measureCost(
+  path: 'inline' | 'effects' | 'ignored' | 'queued' | 'duplicate',
+): Promise<HistoryCost & { readonly gzippedBytes: number }> {
   const process = path === 'queued' || path === 'duplicate' ? 'queued' : 'inline';
-  const sources = defineSources({ stripe: { provider: stripe(), process, on: { 'invoice.paid': async () => {} } } });
-  const { deliver, stored } = createMeteredReceiver(sources, false);
+  const sources = defineSources({ stripe: { provider: stripe(), process, on: { 'invoice.paid': writeOneItem } } });
+  const { deliver, stored } = createMeteredReceiver(sources, path === 'effects');
 
   const body = anInvoice(path === 'ignored' ? 'invoice.sent' : 'invoice.paid');
   if (path === 'duplicate') await deliver(body);
   const requests = await deliver(body);
+  const item = stored(HISTORY_CONFIG.table);
+  if (item[HISTORY.ttlAttribute] === undefined || item['tag1'] === undefined)
+    throw new Error('the event was not recorded');
+
+  return { gzippedBytes: gzipSync(body).length, ...priceHistory(requests, path === 'duplicate' ? [] : [item]) };
+}
+
+/** Prices history's share of an event's requests, and the storage of the items that they added to its table. */
+export function priceHistory(requests: readonly BilledRequest[], added: readonly Item[]): HistoryCost {
   // Count every read as a cost of history, because these code paths read no items when history is off.
   const readUnits = requests.reduce((sum, request) => sum + request.readUnits, 0);
   const writeUnits = requests
     .filter(({ tables }) => tables.includes(HISTORY_CONFIG.table))
     .reduce((sum, request) => sum + request.writeUnits, 0);
-  const item = stored(HISTORY_CONFIG.table);
-  if (item[HISTORY.ttlAttribute] === undefined || item['tag1'] === undefined)
-    throw new Error('the event was not recorded');
-
-  const entries = INDEXES.map((name) => entryOf(item, name)).filter((entry) => entry !== undefined);
-  const added = path === 'duplicate' ? [] : [item, ...entries];
-  const bytes = added.reduce((sum, each) => sum + itemSize(each) + OVERHEAD_BYTES, 0);
+  const bytes = added
+    .flatMap((item) => [item, ...INDEXES.map((name) => entryOf(item, name)).filter((entry) => entry !== undefined)])
+    .reduce((sum, each) => sum + itemSize(each) + OVERHEAD_BYTES, 0);
   const dollars =
     writeUnits * PRICE.millionWrites + readUnits * PRICE.millionReads + ((bytes * 1e6) / 2 ** 30) * PRICE.gibMonth;
-  return { gzippedBytes: gzipSync(body).length, writeUnits, dollars };
+  return { writeUnits, dollars };
 }

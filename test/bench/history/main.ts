@@ -1,5 +1,7 @@
 /** The cost and scaling budgets of event history. The figures are counts and sizes, so machine load does not affect them. */
+import { registerHooks } from 'node:module';
 import { measureCost } from './cost.ts';
+import { measureInitProject } from './init-project.ts';
 import { measureLookups } from './lookups.ts';
 import { waitingCountRow } from './waiting.ts';
 
@@ -8,11 +10,28 @@ const row = (...cells: readonly string[]): void => console.log(`| ${cells.join('
 console.log();
 row('Event history', 'Budget', 'Measured');
 row('---', '---', '---');
-for (const path of ['inline', 'ignored', 'queued', 'duplicate'] as const) {
+for (const path of ['inline', 'effects', 'ignored', 'queued', 'duplicate'] as const) {
   const { dollars, writeUnits, gzippedBytes } = await measureCost(path);
-  const events = `a million ${path} events of 3 KB (${gzippedBytes} bytes gzipped), two tags, 30 days`;
-  row(events, '≤ $4', `$${dollars.toFixed(2)} (${writeUnits} write units each)`);
+  const kind = path === 'effects' ? 'inline events with effects,' : `${path} events of`;
+  const events = `a million ${kind} 3 KB (${gzippedBytes} bytes gzipped), two tags, 30 days`;
+  row(events, path === 'effects' ? '' : '≤ $4', `$${dollars.toFixed(2)} (${writeUnits} write units each)`);
 }
+
+// The template imports `oncehook`, which only its own installation provides.
+const hooks = registerHooks({
+  resolve: (name, context, next) =>
+    next(name, name === 'oncehook' ? { ...context, parentURL: import.meta.url } : context),
+});
+const init = await measureInitProject();
+hooks.deregister();
+row('`init` project, sample `invoice.paid`: requests to DynamoDB', '4', `${init.writeUnits.length}`);
+row(
+  '`init` project: write units (claim + history + commit + effects)',
+  '11, and 1 for each tag after the first',
+  `${init.writeUnits.reduce((sum, units) => sum + units)} (${init.writeUnits.join(' + ')}) with ${init.tags} tags`,
+);
+row('`init` project: history and effects of a million events', '', `$${init.historyDollars.toFixed(2)}`);
+
 const small = await measureLookups(10_000);
 const large = await measureLookups(100_000);
 for (const kind of ['page', 'tag lookup'] as const) {

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { measureCost } from '../../bench/history/cost.ts';
+import { measureInitProject } from '../../bench/history/init-project.ts';
+import { textOf } from '../docs/pages.ts';
+
+const limits = textOf('docs/reference/limits.md');
+
+it('an event of the init project takes 4 requests, and 10 write units plus one for each tag', async () => {
+  const { writeUnits, tags } = await measureInitProject();
+
+  expect(writeUnits).toEqual([1, 3 + tags, 4, 2]);
+});
+
+it("the manual's price of the init project includes history and effects", async () => {
+  const priceOf = (variation: string) => Number(new RegExp(`${variation} \\| \\$([\\d.]+)`).exec(limits)?.[1]);
+
+  const { historyDollars } = await measureInitProject();
+
+  expect(priceOf('as `init` creates it')).toBeCloseTo(priceOf('No message') + historyDollars, 1);
+});
+
+it("the manual's price of history has a row for effects", async () => {
+  const { writeUnits, dollars } = await measureCost('effects');
+
+  const [, units, price] = /with effects \| (\d+) \| \$([\d.]+)/.exec(limits) ?? [];
+  expect([Number(units), Number(price)]).toEqual([writeUnits, expect.closeTo(dollars, 1)]);
+});
