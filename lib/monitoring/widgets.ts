@@ -29,7 +29,11 @@ const graph = (width: number, title: string, props: GraphWidgetProps): IWidget =
     ...props,
   });
 
-/** The rows of the dashboard. */
+/**
+ * The rows of the dashboard. For the project that `init` creates, they must stay within the free tier's 50 metrics.
+ *
+ * @see https://aws.amazon.com/cloudwatch/pricing/
+ */
 export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly IWidget[])[] {
   const { ingress, receive, retries, outbox, consume, deliveries, reconciliation } = parts;
   const { ownApi: api } = ingress;
@@ -42,7 +46,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
   ].filter((each) => each !== undefined);
 
   return [
-    // Deduplicated events: totals, over time, and by source.
+    // Deduplicated events: totals, over time, and by source. A single source would repeat the totals.
     [
       new SingleValueWidget({
         title: 'Dedup hits',
@@ -57,13 +61,17 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
         rightYAxis: PERCENT,
       }),
     ],
-    [
-      graph(12, 'Dedup hits by source', { left: sources.map((source) => forSource(METRICS.duplicates, source)) }),
-      graph(12, 'Dedup hits by source, % of received', {
-        left: sources.map((source) => duplicateRate(source)),
-        leftYAxis: PERCENT,
-      }),
-    ],
+    ...(sources.length === 1
+      ? []
+      : [
+          [
+            graph(12, 'Dedup hits by source', { left: sources.map((source) => forSource(METRICS.duplicates, source)) }),
+            graph(12, 'Dedup hits by source, % of received', {
+              left: sources.map((source) => duplicateRate(source)),
+              leftYAxis: PERCENT,
+            }),
+          ],
+        ]),
 
     // Waiting and parked events. Backoff reduces the number of failed attempts even while an outage continues, so only
     // the queue depth shows whether it has ended.
@@ -177,7 +185,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
           ],
         ]),
 
-    // Lambda's own metrics, with one line per function.
+    // Lambda's own metrics, with one line per function. The outbox's lag already shows a slow dispatch or sweep.
     [
       graph(8, 'Functions: errors', {
         left: functions.map(({ lambda, name }) => lambda.metricErrors({ label: name })),
@@ -186,7 +194,9 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
         left: functions.map(({ lambda, name }) => lambda.metricThrottles({ label: name })),
       }),
       graph(8, 'Functions: p99 duration', {
-        left: functions.map(({ lambda, name }) => lambda.metricDuration({ label: name, statistic: 'p99' })),
+        left: functions
+          .filter((each) => each !== outbox.dispatch && each !== outbox.sweep)
+          .map(({ lambda, name }) => lambda.metricDuration({ label: name, statistic: 'p99' })),
         leftYAxis: MS,
       }),
     ],

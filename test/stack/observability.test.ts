@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { Template } from 'aws-cdk-lib/assertions';
 import { describe, expect, it } from 'vitest';
 import { METRICS, SOURCE_DIMENSION } from '../../lambda/contract.ts';
-import { aStack, DELIVERING, EVERYTHING, RECONCILING } from './a-stack.ts';
+import { aPreset, aStack, DELIVERING, EVERYTHING, RECONCILING, someSources } from './a-stack.ts';
 import { onlyResource, resourcesOfType } from './template.ts';
 
 interface Widget {
@@ -43,6 +43,16 @@ describe('the dashboard', () => {
       [{ expression: 'IF(received > 0, 100 * duplicates / received, 0)' }],
       [NAMESPACE, METRICS.received, {}],
     ]);
+  });
+
+  // AWS does not say whether a metric that appears twice counts once, so every reference is counted.
+  it("stays within the free tier's 50 metrics for the project that init creates", () => {
+    const sources = someSources({ stripe: aPreset() });
+    const built = aStack({ sources, consumer: false, context: { history: { effects: true } } });
+
+    const lines = widgetsOf(built.template).flatMap(({ properties }) => properties.metrics ?? []);
+
+    expect(lines.filter(([first]) => typeof first === 'string').length).toBeLessThanOrEqual(50);
   });
 
   it('uses only emitted metrics, either per source or without a dimension', () => {
@@ -108,10 +118,10 @@ describe('the dashboard', () => {
   });
 
   it.each([
-    ['errors', 'Errors', 'Sum'],
-    ['throttled invocations', 'Throttles', 'Sum'],
-    ['p99 duration', 'Duration', 'p99'],
-  ])('shows %s of every function', (what, metric, stat) => {
+    ['errors', 'every function', 'Errors', 'Sum', ['dispatch', 'sweep']],
+    ['throttled invocations', 'every function', 'Throttles', 'Sum', ['dispatch', 'sweep']],
+    ['p99 duration', 'every function but dispatch and sweep', 'Duration', 'p99', []],
+  ])('shows %s of %s', (what, _which, metric, stat, outbox) => {
     for (const [built, last] of [
       [template, 'consume'],
       [aStack(DELIVERING).template, 'deliver'],
@@ -119,7 +129,7 @@ describe('the dashboard', () => {
       const lines = widgetsOf(built).find(({ properties }) => properties.title === `Functions: ${what}`);
 
       expect(lines?.properties.metrics).toMatchObject(
-        ['receive', 'work', 'dispatch', 'sweep', last].map((label) => [
+        ['receive', 'work', ...outbox, last].map((label) => [
           'AWS/Lambda',
           metric,
           'FunctionName',
