@@ -283,6 +283,15 @@ export interface SettingsProps {
    * @default `Oncehook/<stack>/<construct ID>`, without the ID if it is `Default`
    */
   readonly metricNamespace?: string;
+  // Not `boolean`, so that an interface which extends these props with its own `dashboard` still compiles. Synthesis
+  // checks the value.
+  /**
+   * Whether to create the CloudWatch dashboard, which costs $3 a month beyond the free tier. `false` also omits the
+   * `DashboardUrl` output. The metrics, the alarms and the CLI work without it. Takes `true` or `false`.
+   *
+   * @default true
+   */
+  readonly dashboard?: unknown;
   /**
    * The address to notify when an alarm fires, once the SNS subscription is confirmed. The topic needs its own KMS key,
    * at about $1 a month. Use the `AlarmTopicArn` output to add subscriptions.

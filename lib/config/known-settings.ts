@@ -89,6 +89,7 @@ export const SETTINGS = {
   logRetentionDays: withDefault(oneOf(...LOG_RETENTION_DAYS), 30),
   tracing: withDefault(tracingMode, Tracing.DISABLED),
   metricNamespace: optional(namespace),
+  dashboard: withDefault(trueOrFalse, true),
   alarmEmail: optional(emailAddress),
   throttleRatePerSecond: withDefault(wholeNumber(1, 100_000), 500),
   throttleBurst: withDefault(wholeNumber(1, 100_000), 1250),

@@ -7,7 +7,7 @@ import type { Parts } from '../parts.ts';
 import { fitWithStackName } from '../resources/unique-name.ts';
 import { quietAlarm, reconcileAlarm, thresholdAlarm, wrongSignatureAlarm } from './alarm-props.ts';
 import { alarmsOf } from './alarms.ts';
-import { metricsIn } from './metrics.ts';
+import { metricsIn, type OwnMetrics } from './metrics.ts';
 import { widgetsOf } from './widgets.ts';
 
 /** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricAlarm.html */
@@ -28,24 +28,29 @@ function groupSources(names: readonly string[]): readonly (readonly string[])[] 
   return names.flatMap((_, n) => (n % size === 0 ? [names.slice(n, n + size)] : []));
 }
 
+/** @returns The dashboard's URL. */
+function addDashboard(scope: Construct, parts: Parts, metrics: OwnMetrics): string {
+  // CloudFormation generates the name, because dashboard names must be unique across all Regions of an account.
+  const dashboard = new Dashboard(scope, 'Dashboard', { defaultInterval: Duration.days(1) });
+  for (const row of widgetsOf(parts, metrics)) dashboard.addWidgets(...row);
+  return Fn.join('', [
+    'https://console.aws.amazon.com/cloudwatch/home?region=',
+    Aws.REGION,
+    '#dashboards/dashboard/',
+    dashboard.dashboardName,
+  ]);
+}
+
 /** The dashboard, which shows dedup hits first, and the alarms. */
 export class Observability extends Construct {
-  readonly dashboardUrl: string;
+  readonly dashboardUrl: string | undefined;
   readonly alarms: readonly Alarm[];
 
   constructor(scope: Construct, id: string, parts: Parts) {
     super(scope, id);
     const { settings, sources, alarmTopic } = parts;
     const metrics = metricsIn(settings.metricNamespace);
-    // CloudFormation generates the name, because dashboard names must be unique across all Regions of an account.
-    const dashboard = new Dashboard(this, 'Dashboard', { defaultInterval: Duration.days(1) });
-    for (const row of widgetsOf(parts, metrics)) dashboard.addWidgets(...row);
-    this.dashboardUrl = Fn.join('', [
-      'https://console.aws.amazon.com/cloudwatch/home?region=',
-      Aws.REGION,
-      '#dashboards/dashboard/',
-      dashboard.dashboardName,
-    ]);
+    this.dashboardUrl = settings.dashboard ? addDashboard(this, parts, metrics) : undefined;
 
     const add = (name: string, alarmProps: AlarmProps): Alarm => {
       const qualifier = fitWithStackName(this, settings.qualifier, MAX_ALARM_NAME - `--${name}`.length);

@@ -6,7 +6,7 @@ import type { Parts } from '../parts.ts';
 import type { SelfTest } from './self-test.ts';
 
 export interface OutputsProps extends Parts {
-  readonly dashboardUrl: string;
+  readonly dashboardUrl: string | undefined;
   readonly selfTest: SelfTest;
   readonly operatorPolicyArn: string;
 }
@@ -64,7 +64,7 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
     add('HistoryBucketName', history.bucket.bucketName, 'Bucket for large bodies in event history');
     add('HistoryPayloadPolicyArn', history.payloadPolicyArn, 'IAM policy for operators who may read stored payloads');
   }
-  add('DashboardUrl', props.dashboardUrl, 'CloudWatch dashboard');
+  if (props.dashboardUrl !== undefined) add('DashboardUrl', props.dashboardUrl, 'CloudWatch dashboard');
   add('MetricNamespace', settings.metricNamespace, 'CloudWatch namespace of the metrics');
   if (alarmTopic !== undefined) add('AlarmTopicArn', alarmTopic.topicArn, 'SNS topic for alarm notifications');
   add('OperatorPolicyArn', props.operatorPolicyArn, 'IAM policy for operators who run `oncehook --stack`');

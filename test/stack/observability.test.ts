@@ -55,6 +55,18 @@ describe('the dashboard', () => {
     expect(lines.filter(([first]) => typeof first === 'string').length).toBeLessThanOrEqual(50);
   });
 
+  it('is omitted with dashboard: false, together with its output and nothing else', () => {
+    const { Resources, Outputs } = aStack({ context: { dashboard: false } }).template.toJSON();
+    const dashboards = resourcesOfType(template, 'AWS::CloudWatch::Dashboard');
+    const { DashboardUrl, ...otherOutputs } = template.toJSON()['Outputs'];
+
+    expect([Resources, Outputs]).toEqual([
+      Object.fromEntries(Object.entries(template.toJSON()['Resources']).filter(([id]) => !(id in dashboards))),
+      otherOutputs,
+    ]);
+    expect(DashboardUrl).toBeDefined();
+  });
+
   it('uses only emitted metrics, either per source or without a dimension', () => {
     const dimensionSets = new Set(ours.map(([, , ...dimensions]) => dimensions.join('=')));
 

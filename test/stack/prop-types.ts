@@ -1,0 +1,12 @@
+/** Uses of the props that compiled with releases a26802f7 and 84e760b0. The type check is their test. */
+import type { Dashboard } from 'aws-cdk-lib/aws-cloudwatch';
+import type { OncehookProps } from '../../lib/props.ts';
+
+export const daysOf = ({ history }: OncehookProps): number => (typeof history === 'object' ? history.days : 14);
+
+/** A wrapper's props, from before `dashboard` was a setting. */
+export interface MonitoredProps extends OncehookProps {
+  readonly dashboard: Dashboard;
+}
+
+export const ownProps = ({ dashboard: _, ...props }: MonitoredProps): OncehookProps => props;
