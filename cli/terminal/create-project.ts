@@ -16,11 +16,12 @@ const SHARED_FILES = {
   '.oxlintrc.json': 'oxlintrc',
   'cdk.json': 'cdk.json',
   'tsconfig.json': 'tsconfig.json',
+  'lambda/tsconfig.json': 'lambda/tsconfig.json',
   'bin/check-node.cjs': 'bin/check-node.cjs',
 };
 
 /** If one of these files already exists, it is the user's configuration and is kept. */
-const OPTIONAL_FILES = ['.npmrc', '.oxlintrc.json'];
+const OPTIONAL_FILES = ['.npmrc', '.oxlintrc.json', 'lambda/tsconfig.json'];
 
 /**
  * Writes a template into a folder, with Oncehook's tarballs in `vendor/`, so that the project installs on any machine.

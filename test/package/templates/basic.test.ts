@@ -14,6 +14,13 @@ it("compiles the handler in Oncehook's README", async () => {
   expect(await run('npx tsc --listFiles')).toContain('node_modules/stripe/');
 });
 
+it('lints without loading the types of the CDK, and finds a floating promise', async () => {
+  addFile('lambda/unawaited.ts', "import { secret } from 'oncehook';\nsecret('key');\n");
+
+  await expect(run('npm run lint')).rejects.toThrow(/unawaited\.ts:2/);
+  expect(await run('npx tsc -p lambda --listFilesOnly')).not.toContain('aws-cdk-lib');
+});
+
 it('runs the local commands in its README without an account', async () => {
   const commands = commandsOf('cli/init/project/README.md').filter((line) => /^npx oncehook(?!.*--stack)/.test(line));
   await using _emulator = await start();

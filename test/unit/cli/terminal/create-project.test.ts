@@ -76,6 +76,7 @@ describe('a new project', () => {
       'bin/app.ts',
       'cdk.json',
       'lambda/handlers/credit-invoice.ts',
+      'lambda/tsconfig.json',
       'lambda/webhooks.ts',
       'package.json',
       'test/credit-invoice.test.ts',
@@ -159,13 +160,21 @@ describe('a new project', () => {
     },
   );
 
-  it('can be created in a folder that has other files, and keeps them', () => {
-    write('.npmrc', 'mine');
+  it("gives another template's lambda folder its own tsconfig.json too, so that lint loads no CDK types", () => {
+    write('npx/node_modules/oncehook/examples/github-app/lambda/webhooks.ts', '');
+
+    createProject(join(folder, 'mine'), root, '1.2.3', TEMPLATES['github-app']);
+
+    expect(existsSync(join(folder, 'mine/lambda/tsconfig.json'))).toBe(true);
+  });
+
+  it.each(['.npmrc', 'lambda/tsconfig.json'])('can be created in a folder that has %s, and keeps it', (file) => {
+    write(file, 'mine');
 
     createProject(folder, root, '1.2.3');
 
     expect(existsSync(join(folder, 'bin/app.ts'))).toBe(true);
-    expect(readFileSync(join(folder, '.npmrc'), 'utf8')).toBe('mine');
+    expect(readFileSync(join(folder, file), 'utf8')).toBe('mine');
   });
 
   it.each([
