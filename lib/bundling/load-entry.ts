@@ -52,6 +52,8 @@ function run({ environment }: BundleJob, folder: string): EntryDescription | Ent
       ...Object.fromEntries(literals),
       NODE_OPTIONS: '',
       NODE_PATH: '',
+      // The cache is keyed by path, so it would gain a file from each temporary folder.
+      NODE_COMPILE_CACHE: undefined,
       ONCEHOOK_LOAD_CHECK: 'true',
     },
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],

@@ -50,6 +50,13 @@ describe('the bundled functions', () => {
     expect(bundleEntry(SOURCES.replace('async () => {}', 'async () => 10')).codeHash).not.toBe(plain.codeHash);
   });
 
+  it('are checked without the compile cache, which would gain a file from each temporary folder', () => {
+    // Vitest sets the variable for this process.
+    const entry = `${SOURCES} if (process.env.NODE_COMPILE_CACHE) throw new Error('cached');`;
+
+    expect(bundleEntry(entry).warnings).toEqual({});
+  });
+
   it('each have a folder that contains only the files to deploy', () => {
     const { bundles } = bundleEntry(SOURCES + CONSUMER);
 

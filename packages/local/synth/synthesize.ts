@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import module from 'node:module';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { UserError } from '../../../lambda/core/user-error.ts';
@@ -35,6 +36,9 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
+      // Every reload compiles the CDK again, so share the emulator's cache, which is not in a shared temporary folder.
+      // Node 22 has one from 22.8.
+      NODE_COMPILE_CACHE: module.getCompileCacheDir?.(),
       ...process.env,
       // Put this process's Node.js and the app's local tools on the PATH, as an npm script would.
       PATH: [dirname(process.execPath), join(directory, 'node_modules/.bin'), process.env['PATH']].join(delimiter),

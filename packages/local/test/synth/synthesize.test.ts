@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { getCompileCacheDir } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { type Guardian, startGuardian } from '../../processes/guardian.ts';
 import { synthesize } from '../../synth/synthesize.ts';
 
@@ -42,6 +43,18 @@ it('synthesize runs the build and app commands with context from cdk.json, cdk.c
   const [stack] = await run();
 
   expect(stack?.template.stackName).toBe('toys-vpc1-red-us-east-1');
+});
+
+it("the app caches its compiled code in the emulator's own compile cache", async () => {
+  // This process has a cache, because Vitest started it with the variable. A user's shell does not set it.
+  vi.stubEnv('NODE_COMPILE_CACHE', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  write('app.cjs', `${APP} writeFileSync('cache.txt', String(process.env.NODE_COMPILE_CACHE));`);
+  write('cdk.json', { app: 'node app.cjs' });
+
+  await run();
+
+  expect(readFileSync(join(directory, 'cache.txt'), 'utf8')).toBe(getCompileCacheDir());
 });
 
 it('cdk.json and cdk.context.json may start with a byte order mark', async () => {
