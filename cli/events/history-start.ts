@@ -59,7 +59,12 @@ async function followsAnotherRelease(
   let other = Number.POSITIVE_INFINITY;
   let pages = 0;
   for await (const { events } of searchHistory(services, { oldestFirst: true })) {
-    for (const { release: by, at } of events.flatMap(({ inbox }) => inbox?.row.application ?? [])) {
+    // A replay replaces an event's application, so a release that has been replayed shows only in the cleared ones.
+    const applications = events.flatMap(({ inbox }) => [
+      inbox?.row.application ?? [],
+      inbox?.clearedApplications ?? [],
+    ]);
+    for (const { release: by, at } of applications.flat()) {
       if (by === release) own = Math.min(own, at);
       else if (by !== undefined) other = Math.min(other, at);
     }

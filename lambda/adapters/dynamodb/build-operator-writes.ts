@@ -42,6 +42,7 @@ export const buildPark = (
 /** Builds the update that clears a row. It keeps the claim token, because the next claim's condition checks it. */
 export function buildClear(table: string, { row }: InboxRecord, entry: HistoryEntry): UpdateItemCommandInput {
   const notes = buildNoteUpdate('clear', undefined);
+  const release = row.application?.release;
   const sets = [
     '#status = :cleared, generation = :generation, #history = list_append(if_not_exists(#history, :none), :entry)',
     ...notes.sets,
@@ -71,6 +72,7 @@ export function buildClear(table: string, { row }: InboxRecord, entry: HistoryEn
           reason: entry.reason,
           was: entry.was,
           ...(entry.processedAt === undefined ? {} : { processedAt: entry.processedAt }),
+          ...(row.status === 'processed' && release !== undefined && { release }),
         },
       ],
       ':token': row.claimToken,

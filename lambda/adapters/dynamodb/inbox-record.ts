@@ -3,6 +3,7 @@ import { isOncehookError } from '../../core/errors.ts';
 import { decodeFailure } from '../../core/failure.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../core/inbox/inbox-record.ts';
 import { INBOX_STATUSES } from '../../core/inbox/inbox-row.ts';
+import { epochMs } from '../../core/time.ts';
 import { decodeRow } from './inbox-item.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 
@@ -22,6 +23,7 @@ export function decodeRecord(item: WireItem): InboxRecord {
     warnings,
     lastError: lastErrorOf(fields['lastError']),
     history: historyOf(fields['history']),
+    clearedApplications: clearedApplicationsOf(fields['history']),
   };
 }
 
@@ -63,6 +65,14 @@ function historyOf(value: unknown): readonly HistoryEntry[] {
     was: INBOX_STATUSES.find((status) => status === entry['was']) ?? 'claimed',
     processedAt: textIn(entry, 'processedAt'),
   }));
+}
+
+function clearedApplicationsOf(history: unknown): NonNullable<InboxRecord['clearedApplications']> {
+  if (!Array.isArray(history)) return [];
+  return history.filter(isRecord).flatMap((entry) => {
+    const [release, at] = [textIn(entry, 'release'), Date.parse(textIn(entry, 'processedAt') ?? '')];
+    return release === undefined || Number.isNaN(at) ? [] : { release, at: epochMs(at) };
+  });
 }
 
 type Fields = Readonly<Record<string, unknown>>;

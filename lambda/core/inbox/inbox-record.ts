@@ -1,4 +1,5 @@
 import type { FailureSummary } from '../outcome.ts';
+import type { Application } from './application.ts';
 import type { InboxRow, InboxStatus } from './inbox-row.ts';
 import type { SequenceConflict } from './sequence.ts';
 
@@ -30,6 +31,8 @@ export interface InboxRecord {
   readonly conflicts?: readonly SequenceConflict[] | undefined;
   /** Oldest first. */
   readonly history: readonly HistoryEntry[];
+  /** The applications that operators have cleared, if the release of each was recorded. */
+  readonly clearedApplications?: readonly Pick<Application, 'at' | 'release'>[];
 }
 
 /** A row in a list. An unreadable row has only its key and the reason. */

@@ -80,6 +80,32 @@ describe('the time before history began', () => {
     expect((await h.run('events repair tenfold --release good --yes')).code).toBe(2);
   });
 
+  it('is outside a release that followed another, also after a replay has replaced all its applications', async () => {
+    const h = await aBadRelease();
+    enableHistoryLate(h);
+    expect((await h.run(REPLAY)).code).toBe(0);
+    await h.workAll();
+
+    expect(await h.run(REPLAY)).toMatchObject({ code: 0, printed: [] });
+    expect((await h.run(REPLAY.replace('bad', 'ba'))).code).toBe(2);
+  });
+
+  it("includes the first release that history shows, also after a replay of that release's oldest event", async () => {
+    const h = await aLedger();
+    h.release('bad');
+    await h.pay('first');
+    h.release('other');
+    await h.pay('between');
+    h.release('bad');
+    await h.pay('last');
+    h.release('fixed');
+    enableHistoryLate(h);
+    await h.run(`${REPLAY} --limit 1`);
+    await h.workAll();
+
+    expect((await h.run(REPLAY)).code).toBe(2);
+  });
+
   it("is unknown under an earlier release's policy, and the command continues", async () => {
     const h = await aBadRelease();
     h.inspection.historySpan = () => Promise.reject(new UserError('Access denied: dynamodb:DescribeTable'));
