@@ -163,16 +163,29 @@ function derive(prisma: Prisma, target: Target): Prisma {
   return wrapper;
 }
 
+/**
+ * The target of a replica. Its transactions cannot write, so they stay on the replica, with their own isolation level.
+ * It has no `tx`, because that handle would replace the one that `$transaction([...])` gives its queries.
+ */
+const withOwnTransactions = ({ tx: _, ...target }: Target): Target => ({
+  ...target,
+  transaction: (client, input, options) => client.$transaction(input, options),
+});
+
 /** Wraps `$primary` and `$replica`, if the client has them, so that the clients that they return also go to `target`. */
 function replicaMethodsOf(prisma: Prisma, target: Target): object {
   const redirected = new WeakMap<object, Prisma>();
+  // An application may list the primary's own client as its replica during development. That one can write.
+  const redirectReplica = (client: Prisma): Prisma =>
+    redirect(client, originalOf(client) === originalOf(prisma) ? target : withOwnTransactions(target));
   const wrap =
     (name: string) =>
     (...args: unknown[]): unknown => {
       const returned: unknown = Reflect.apply(Object(memberAt(prisma, name)), prisma, args);
       if (typeof memberAt(returned, '_executeRequest') !== 'function') return returned;
       const client: Prisma = unwrap(Object(returned));
-      const wrapper = redirected.get(client) ?? (name === '$primary' ? derive : redirect)(client, target);
+      const wrapper =
+        redirected.get(client) ?? (name === '$primary' ? derive(client, target) : redirectReplica(client));
       redirected.set(client, wrapper);
       return wrapper;
     };
