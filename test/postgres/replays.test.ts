@@ -9,6 +9,7 @@ import { defineSources, type EventRule, forward, hmac } from '../../lambda/onceh
 import * as currentPostgres from '../../lambda/postgres.ts';
 import { testReceiver } from '../../packages/local/testing.ts';
 import { forwardAsPrevious, previousPostgres } from '../compat/peers/previous-release.ts';
+import { loadRuntime } from '../compat/peers/previous-runtime.ts';
 import { startRoute } from '../support/route-server.ts';
 import { aHistory } from '../unit/history/a-history.ts';
 import { SHOP } from '../unit/receive/a-receiver.ts';
@@ -77,6 +78,7 @@ async function aStack(sources: Sources, laterMs = 0) {
   stack.clock.advance(laterMs);
   return {
     ...stack,
+    anOperator: stack.operate,
     send: (id = 'e1') => stack.deliver(id).then(() => stack.workAll()),
     async operate(command: string) {
       const { code, notes } = await stack.run(`${command} shop e1 --reason test --yes`);
@@ -263,6 +265,28 @@ describe('a SQL handler in a new inbox', () => {
     ]);
   });
 
+  it('stores a warning with the event that it skipped, which the CLI of 84e760b0 also shows', async () => {
+    const { sources } = await aSqlHandler();
+    const [first, second] = [await aStack(sources), await aStack(sources, 60_000)];
+    const previous = loadRuntime('84e760b0');
+    const inbox = async () => previous.createOperatorInbox({ client: second.stage.client, table: 'inbox' });
+    const { context, printed } = second.anOperator();
+
+    await first.send();
+    await second.send();
+    const openDeployment = async () => ({ ...second.deployment, inbox });
+    await previous.run(['inbox', 'show', 'shop', 'e1', '--json', '--stack', 'Test'], { ...context, openDeployment });
+
+    expect([(await first.shown()).warnings, (await second.shown()).warnings]).toEqual([
+      [],
+      [{ warning: 'applied-elsewhere', advice: expect.stringContaining('its own schema') }],
+    ]);
+    expect(JSON.parse(printed.join(''))).toMatchObject({
+      status: 'processed',
+      result: { warnings: ['applied-elsewhere'] },
+    });
+  });
+
   it('applies that event again for a replay', async () => {
     const { sources, runs } = await aSqlHandler();
     await (await aStack(sources)).send();
@@ -271,7 +295,7 @@ describe('a SQL handler in a new inbox', () => {
 
     await second.operate('events replay');
 
-    expect(await runs()).toBe(2);
+    expect([await runs(), (await second.shown()).warnings]).toEqual([2, []]);
   });
 });
 

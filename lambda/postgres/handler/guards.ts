@@ -65,7 +65,10 @@ export async function checkRecord(
     const { warnings: stored = [], ...output } = decodeOutput(found.output);
     for (const warning of stored) warnings.add(warning);
     const isOwn = found.generation === record.generation;
-    if (!isOwn) deps.telemetry.warn(OTHER_INBOX, { source: claim.event.source, eventId: claim.event.eventId });
+    if (!isOwn) {
+      warnings.add('applied-elsewhere');
+      deps.telemetry.warn(OTHER_INBOX, { source: claim.event.source, eventId: claim.event.eventId });
+    }
     // The inbox that wrote the record also sends its messages.
     const messages = isOwn ? output.messages : [];
     // The record of an earlier version does not name its release, which must not be taken for this one.

@@ -19,6 +19,7 @@
  * - An event is parked although it was applied. The record is checked first; if it cannot be, the reason says so.
  * - An operator replays an applied event. Its generation is higher, so the old record counts as absent.
  * - Another inbox has applied the event. Its record counts within the dedup window, whatever its generation.
+ *   The event gets the warning `applied-elsewhere`, because that inbox may have a different handler.
  */
 import { isOncehookError } from '../../core/errors.ts';
 import { minGapToReplace, recordTermsOf } from '../../core/forward/record-life.ts';

@@ -96,9 +96,9 @@ export interface TestOutcome {
   /** Why it was queued or parked. */
   readonly reason?: string;
   /**
-   * The warnings of a processed event, such as `outside-query`. Absent if it has none. `error-result`, `rejected-work`
-   * and `unawaited-read` never affect `toEqual`: alone, they make the property non-enumerable, and beside other warnings
-   * they are only printed.
+   * The warnings of a processed event, such as `outside-query`. Absent if it has none. `error-result`, `rejected-work`,
+   * `unawaited-read` and `applied-elsewhere` never affect `toEqual`: alone, they make the property non-enumerable, and
+   * beside other warnings they are only printed.
    */
   readonly warnings?: readonly string[];
   readonly error?: {

@@ -19,6 +19,9 @@ export interface Recorder extends Telemetry, ConsumerTelemetry, OutboxTelemetry 
 export const withHiddenWarnings = <Result extends object>(result: Result, warnings: readonly string[]): Result =>
   warnings.length === 0 ? result : Object.defineProperty(result, 'warnings', { value: warnings });
 
+/** Whether a warning stays out of `toEqual`, so that tests written before it existed still pass. */
+const isHidden = (warning: string): boolean => isHandlerWarning(warning) || warning === 'applied-elsewhere';
+
 export function createRecorder(
   onOutcome: (outcome: TestOutcome) => void,
   warn: Recorder['warn'] = (message, fields) => console.warn(`oncehook: ${message}`, fields),
@@ -37,7 +40,7 @@ export function createRecorder(
     const warnings = (ended.kind === 'processed' && ended.warnings) || [];
     if (first === undefined) [first, firstWarnings] = [summary, warnings];
     for (const warning of warnings) warn(adviceFor(warning), { source: subject.source, id: subject.id, warning });
-    const others = warnings.filter((warning) => !isHandlerWarning(warning));
+    const others = warnings.filter((warning) => !isHidden(warning));
     const outcome =
       others.length > 0
         ? { ...subject, ...summary, warnings: others }
