@@ -13,7 +13,7 @@ import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { findHeldSequences } from './held-sequences.ts';
-import { describeMissed, type HeldMessages } from './hold-messages.ts';
+import type { HeldMessages } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { recordDiscard } from './parked-in-history.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
@@ -159,7 +159,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };
   let chosen: readonly DeadLetter[] = [];
-  let missed = 0;
+  let missed: string | undefined;
   const result = await runBulk(context, { summary: () => `${discarded} discarded` }, async ({ advance }) => {
     const onDiscarded = (deadLetter: DeadLetter, total: number): void => {
       report(deadLetter);
@@ -169,7 +169,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
       chosen = await discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options);
       missed = held.missed();
     });
-    if (chosen.length === 0 && missed === 0) {
+    if (chosen.length === 0 && missed === undefined) {
       await pointToWaiting(services, options, terminal);
       explainNoMatch(services.deployment, options, terminal);
     }
@@ -181,6 +181,6 @@ export async function discard(options: DiscardOptions, context: Context): Promis
       terminal.note('If a discarded batch is resent within 14 days, its invalid entries are not parked again.');
     }
   }
-  if (missed > 0) terminal.note(describeMissed(missed));
-  return result === 'finished' && missed === 0 ? EXIT.done : EXIT.unexpected;
+  if (missed !== undefined) terminal.note(missed);
+  return result === 'finished' && missed === undefined ? EXIT.done : EXIT.unexpected;
 }

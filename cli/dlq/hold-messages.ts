@@ -33,8 +33,8 @@ const WAITS_SECONDS = [1, 2, 5, 8];
 export interface HeldMessages {
   /** Returns up to ten more messages, or none at the end of the queue or after an interruption. */
   next(): Promise<readonly QueueMessage[]>;
-  /** Once `next` has reported the end: about how many of the queue's messages it never returned. */
-  missed(): number;
+  /** Once `next` has reported the end: a note about the messages that it never returned, if there are any. */
+  missed(): string | undefined;
   /** Deletes a message that `next` returned. @throws UserError if it may still be in the queue. */
   remove(message: QueueMessage): Promise<void>;
 }
@@ -97,7 +97,7 @@ export async function holdMessages<T>(
   try {
     return await work({
       next,
-      missed: () => missed,
+      missed: () => (missed === 0 ? undefined : describeMissed(missed)),
       async remove(message) {
         await queue.remove(held.get(message.messageId) ?? message);
         held.delete(message.messageId);
@@ -111,7 +111,7 @@ export async function holdMessages<T>(
 }
 
 /** Explains a scan that ended before it had seen every message. */
-export const describeMissed = (count: number): string =>
+const describeMissed = (count: number): string =>
   `About ${count === 1 ? '1 message in the DLQ was' : `${count} messages in the DLQ were`} not read. SQS hides messages while another operator reads them and behind others of a FIFO group, and its count can lag by a minute. Try again.`;
 
 /** Holds the messages of a DLQ while `work` reads them. Ctrl-C stops it between messages. */

@@ -73,7 +73,7 @@ export async function listParkedMessages(services: EventServices, queue: Message
       }
       if (found.size >= MAX_LISTED) return true;
     }
-    return hasUnreadable || held.missed() > 0;
+    return hasUnreadable || held.missed() !== undefined;
   });
   const rows = await readConsumerRows(services, queue === 'outbox' ? [...found.keys()] : []);
   const messages = [...found.values()].map((message) => {

@@ -11,7 +11,7 @@ import { requireEvent, requireStored } from '../records/show-event.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
 import { writeBody } from '../toolkit/write-body.ts';
-import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
+import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import { noteOtherQueues } from './parked-messages.ts';
@@ -38,7 +38,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const { dlq, hold, ...services } = await openDlq(options, context, 'read');
   const depth = await dlq.depth();
   let listed = 0;
-  let missed = 0;
+  let missed: string | undefined;
   const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
     for await (const deadLetters of listDeadLetters(held, options)) {
       const errors = await consumerErrors(services, deadLetters, terminal);
@@ -59,7 +59,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
     terminal.note(`${listed} of about ${Math.max(depth, listed)}. Interrupted: the remaining messages were not read.`);
     return EXIT.unexpected;
   }
-  if (listed === 0 && missed === 0) {
+  if (listed === 0 && missed === undefined) {
     await pointToWaiting(services, options, terminal);
     explainNoMatch(services.deployment, options, terminal);
   }
@@ -68,8 +68,8 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const none = isAll ? `No messages are visible in ${name}.` : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
   await noteOtherQueues(services.deployment, options.queue, terminal);
-  if (missed === 0) return EXIT.done;
-  terminal.note(describeMissed(missed));
+  if (missed === undefined) return EXIT.done;
+  terminal.note(missed);
   return EXIT.unexpected;
 }
 

@@ -4,7 +4,7 @@ import { runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
-import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
+import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { describeOutcome, type RedriveOutcome, type RedriveSelection, redriveDeadLetters } from './redrive.ts';
@@ -59,7 +59,7 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
     done += 1;
   };
   const summary = (): string => [...counts].map(([kind, count]) => `${count} ${SUMMARIES[kind]}`).join(', ');
-  let missed = 0;
+  let missed: string | undefined;
   const result = await runBulk(context, { rate: options.rate, summary }, async ({ advance, pace }) => {
     const onOutcome = (deadLetter: DeadLetter, outcome: RedriveOutcome): void => {
       report(deadLetter, outcome);
@@ -72,13 +72,13 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
       return interruption.aborted;
     });
     if (wasInterrupted) return 'interrupted';
-    if (done === 0 && missed === 0) {
+    if (done === 0 && missed === undefined) {
       await pointToWaiting({ ...services, deployment }, options, terminal);
       explainNoMatch(deployment, options, terminal);
     }
     return 'finished';
   });
 
-  if (missed > 0) terminal.note(describeMissed(missed));
-  return counts.size === 1 && missed === 0 && result === 'finished' ? EXIT.done : EXIT.unexpected;
+  if (missed !== undefined) terminal.note(missed);
+  return counts.size === 1 && missed === undefined && result === 'finished' ? EXIT.done : EXIT.unexpected;
 }

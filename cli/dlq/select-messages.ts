@@ -19,7 +19,7 @@ import { suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { isList, listOfTypes } from '../toolkit/filter-values.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
-import { describeMissed, type HeldMessages } from './hold-messages.ts';
+import type { HeldMessages } from './hold-messages.ts';
 import { type DeadLetter, type DlqName, readDeadLetter } from './read-dead-letter.ts';
 
 /** A filter for DLQ messages. An absent field matches every message. */
@@ -121,9 +121,9 @@ export async function findDeadLetters(
   }
   if (interruption.aborted) return [];
   if (exact.length > 0) return exact;
-  if (bare.length === 0 && held.missed() > 0) {
+  if (bare.length === 0 && held.missed() !== undefined) {
     const notFound = `Message not found in the part of the DLQ that was read: ${printable(shellWord(id))}.`;
-    throw new UserError(`${notFound} ${describeMissed(held.missed())}`);
+    throw new UserError(`${notFound} ${held.missed()}`);
   }
   const identities = [...new Set(bare.map(({ identity }) => identity))];
   if (identities.length <= 1) return bare;

@@ -1,6 +1,6 @@
 import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
-import { describeMissed, type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
+import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
@@ -96,7 +96,7 @@ async function resolve(
   const message = await holdMessages(dlq, options, async (held) => {
     const all = queue === 'events' ? withHistory(held, services, interruption, 'write') : held;
     await act(all, (result) => results.set(result.key, result));
-    return held.missed() > 0 ? `not found. ${describeMissed(held.missed())}` : NOT_FOUND;
+    return held.missed() !== undefined ? `not found. ${held.missed()}` : NOT_FOUND;
   });
   return keys.map((key) => results.get(key) ?? { key, ok: false, message });
 }

@@ -3,7 +3,7 @@ import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import { describeMissed, holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
+import { holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { listDeadLetters } from '../dlq/select-messages.ts';
 import type { Context } from '../toolkit/context.ts';
 
@@ -17,7 +17,7 @@ export async function openQueueLookup(
   window: DedupWindow | undefined,
   context: Pick<Context, 'terminal' | 'untilInterrupted'>,
 ): Promise<OtherPlaces> {
-  let missed = 0;
+  let missed: string | undefined;
   const readLetters = async () => {
     const found = new Map<string, string>();
     await holdDeadLetters(await deployment.queue('eventsDlq'), READ_VISIBILITY_TIMEOUT, context, async (held) => {
@@ -36,7 +36,7 @@ export async function openQueueLookup(
       letters ??= readLetters();
       const reason = (await letters).get(key);
       // Without this check, a parked event would be reported as one that never arrived.
-      if (reason === undefined && missed > 0) throw new UserError(describeMissed(missed));
+      if (reason === undefined && missed !== undefined) throw new UserError(missed);
       return reason;
     },
   };
