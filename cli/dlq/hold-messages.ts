@@ -97,7 +97,7 @@ export async function holdMessages<T>(
   try {
     return await work({
       next,
-      missed: () => (missed === 0 ? undefined : describeMissed(missed)),
+      missed: () => (missed === 0 ? undefined : describeMissed(missed, [...held.values()])),
       async remove(message) {
         await queue.remove(held.get(message.messageId) ?? message);
         held.delete(message.messageId);
@@ -111,8 +111,14 @@ export async function holdMessages<T>(
 }
 
 /** Explains a scan that ended before it had seen every message. */
-const describeMissed = (count: number): string =>
-  `About ${count === 1 ? '1 message in the DLQ was' : `${count} messages in the DLQ were`} not read. SQS hides messages while another operator reads them and behind others of a FIFO group, and its count can lag by a minute. Try again.`;
+function describeMissed(count: number, held: readonly QueueMessage[]): string {
+  const unread = `About ${count === 1 ? '1 message in the DLQ was' : `${count} messages in the DLQ were`} not read.`;
+  const transient = 'hides messages while another operator reads them, and its count can lag by a minute.';
+  // A held message blocks the rest of its FIFO group on every scan, so trying again would not help.
+  return held.some(({ groupId }) => groupId !== undefined)
+    ? `${unread} This is a FIFO queue, so a group's later messages appear only after its first ones are redriven or discarded. SQS also ${transient}`
+    : `${unread} SQS ${transient} Try again.`;
+}
 
 /** Holds the messages of a DLQ while `work` reads them. Ctrl-C stops it between messages. */
 export const holdDeadLetters = <T>(

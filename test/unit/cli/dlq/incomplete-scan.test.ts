@@ -93,6 +93,37 @@ describe('a scan', () => {
   });
 });
 
+describe('a FIFO queue with twelve parked messages of one group', () => {
+  beforeEach(async () => {
+    scene = await anOperatorOfADeployment({ isOutboxFifo: true });
+    for (let n = 1; n <= 12; n += 1)
+      scene.queues.outboxDlq.put('{}', { id: `shop#evt_${n}#1`, topic: 'receipt' }, 'cus_1');
+  });
+
+  it('makes dlq list fail, and say when the later messages appear', async () => {
+    const { code, noted } = await run('list', '--queue', 'outbox');
+
+    expect([code, noted.at(-1)]).toEqual([
+      2,
+      "About 2 messages in the DLQ were not read. This is a FIFO queue, so a group's later messages appear only after its first ones are redriven or discarded. SQS also hides messages while another operator reads them, and its count can lag by a minute.",
+    ]);
+  });
+
+  it('makes dlq list advise trying again while another operator holds the group', async () => {
+    await scene.queues.outboxDlq.receive(READ_VISIBILITY_TIMEOUT);
+
+    const { code, noted } = await run('list', '--queue', 'outbox');
+
+    expect([code, noted.at(-1)]).toEqual([2, expect.stringMatching(/About 12 messages.*Try again\.$/)]);
+  });
+
+  it('is emptied by dlq redrive --all', async () => {
+    const { code } = await run('redrive', '--queue', 'outbox', '--all');
+
+    expect([code, scene.queues.outboxDlq.stored]).toEqual([0, []]);
+  });
+});
+
 describe('dlq redrive --rate', () => {
   it('sends that many messages a second', async () => {
     const times: number[] = [];
