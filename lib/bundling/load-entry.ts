@@ -108,6 +108,12 @@ const enable = (feature: string, flag: string): readonly string[] => [
 function fixFor({ environment }: BundleJob, problem: string, library: string | undefined): readonly string[] {
   if (REQUIRES_ESM.test(problem)) return enable('require() of ES modules', '--experimental-require-module');
   if (UNDECLARED_ESM.test(problem)) return enable('the detection of ES modules', '--experimental-detect-module');
+  if (/Please install pg package manually/.test(problem)) {
+    return [
+      "Sequelize cannot find its driver in a bundle. Add `import pg from 'pg'`, and pass it: new Sequelize(url, { dialectModule: pg }).",
+      'See node_modules/oncehook/docs/reference/database-clients.md#sequelize.',
+    ];
+  }
   if (/ENOENT.*'\/(var\/(runtime|lang|task)|opt|etc)\//.test(problem)) {
     return ['If this file exists only in Lambda or in a layer, read it on first use instead of at import.'];
   }

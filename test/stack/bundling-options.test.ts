@@ -272,6 +272,12 @@ describe('the check that loads the bundle at synthesis', () => {
     expect(build(code, {}, { environment }).warnings['load-check']).toContain('without CA_FILE, TIER.');
   });
 
+  it('advises dialectModule if Sequelize cannot load its driver', () => {
+    const sequelize = aPackage('sequelize', "throw new Error('Please install pg package manually');");
+
+    expect(() => bundle("import 'sequelize';", sequelize)).toThrow(/manually.*dialectModule: pg(?!.*first use)/s);
+  });
+
   it("advises reading Lambda's own files on first use", () => {
     expect(() => bundle("require('fs').readFileSync('/var/runtime/absent.pem');")).toThrow(/only in Lambda.*first use/);
   });

@@ -19,9 +19,10 @@ export interface PostgresJsDatabase<Tx> {
 }
 
 /**
- * Adapts a pool of postgres.js 3 or 4. `work.tx` is the `sql` function of a transaction.
+ * Adapts a pool of postgres.js 3 or 4. `work.tx` is the `sql` function of a transaction. Behind a transaction
+ * pooler, such as PgBouncer, the pool needs `prepare: false`.
  *
- * @example fromPostgresJs(postgresJs(url, { max: 1 }))
+ * @example fromPostgresJs(postgresJs(url, { max: 1, prepare: false }))
  */
 export function fromPostgresJs<Tx extends PostgresJsTransaction>(sql: PostgresJsDatabase<Tx>): Database<Tx> {
   if (unwrap(sql) !== sql) return fromPostgresJs(unwrap(sql));

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { root, textOf } from '../../unit/docs/pages.ts';
+import { root, sectionOf, textOf } from '../../unit/docs/pages.ts';
 
 /** The first code block of the PostgreSQL guide, or of the page on erasing and restoring, that contains `text`. */
 export function sampleWith(text: string): string {
@@ -12,6 +12,12 @@ export function sampleWith(text: string): string {
   if (code === undefined) throw new Error(`The guide has no sample with ${text}`);
   return code;
 }
+
+/** The code blocks of a library's section in the reference of database clients. */
+export const recipesFor = (heading: string): string[] =>
+  [...sectionOf('docs/reference/database-clients.md', heading).matchAll(/```js\n(.+?)```/gs)].map(
+    ([, code = '']) => code,
+  );
 
 const PACKAGE = {
   name: 'oncehook',

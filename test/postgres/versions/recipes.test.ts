@@ -1,23 +1,18 @@
 /** Runs the manual's recipes for Knex and Sequelize, which give each library an ambient pool. */
 import { compileFunction } from 'node:vm';
-import { Pool } from 'pg';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import pg, { Pool } from 'pg';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ambient, fromPg, type PostgresWithRoutes, postgres } from '../../../lambda/postgres.ts';
-import { sectionOf } from '../../unit/docs/pages.ts';
 import { caught } from '../ambient/application.ts';
 import { aForwardedRequest, SECRET, summaryOf } from '../ambient/forwarded.ts';
 import { useServers } from '../support/conformance.ts';
 import { resetDatabase, runSql } from '../support/fixture.ts';
+import { recipesFor } from '../support/guide.ts';
 import { urlOf } from '../support/servers.ts';
 import { oldest, others } from './clients.ts';
 
 const servers = useServers();
 type Untyped = ReturnType<typeof others>;
-
-const samplesOf = (heading: string): string[] =>
-  [...sectionOf('docs/reference/database-clients.md', heading).matchAll(/```js\n(.+?)```/gs)].map(
-    ([, code = '']) => code,
-  );
 
 /** Runs a recipe, and returns its library's client and a function that forwards an event to a route. */
 async function follow(recipe: string, client: string, given: object) {
@@ -52,7 +47,7 @@ it.each([
   ['3.1', oldest, true],
 ])('the recipe for Knex %s applies an event once, with its nested transactions', async (_version, load, isOld) => {
   await resetDatabase(servers());
-  const [recipe = '', replacement = ''] = samplesOf('Knex');
+  const [recipe = '', replacement = ''] = recipesFor('Knex');
   const code = isOld ? recipe.split('\n').with(1, replacement).join('\n') : recipe;
   const { library: knex, deliver } = await follow(code, 'knex', { Knex: load('knex') });
 
@@ -69,19 +64,30 @@ it.each([
 describe('the recipe for Sequelize', () => {
   const { Sequelize, DataTypes } = others('sequelize');
   function aSequelize(): Untyped {
-    const sequelize = new Sequelize(urlOf(servers().port), { logging: false, define: { timestamps: false } });
+    const sequelize = new Sequelize(urlOf(servers().port), { logging: false });
     onTestFinished(() => sequelize.close());
     return sequelize;
   }
-  const start = () => follow(samplesOf('Sequelize').join(''), 'sequelize', { sequelize: aSequelize() });
+  async function start() {
+    // The recipe leaves Sequelize's logging of every statement on.
+    const log = vi.spyOn(console, 'log').mockReturnValue();
+    onTestFinished(() => log.mockRestore());
+    const followed = await follow(recipesFor('Sequelize').slice(0, 2).join(''), 'sequelize', { Sequelize, pg });
+    onTestFinished(() => followed.library.close());
+    return followed;
+  }
 
   it('applies an event once, with its managed transactions and findOrCreate', async () => {
     await resetDatabase(servers());
     const { library: sequelize, deliver } = await start();
-    const Account = sequelize.define('account', {
-      id: { type: DataTypes.TEXT, primaryKey: true },
-      balance: DataTypes.INTEGER,
-    });
+    const Account = sequelize.define(
+      'account',
+      {
+        id: { type: DataTypes.TEXT, primaryKey: true },
+        balance: DataTypes.INTEGER,
+      },
+      { timestamps: false },
+    );
 
     await expectOnce(deliver, async () => {
       await Account.increment('balance', { by: 10, where: { id: 'a' } });

@@ -24,6 +24,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/reference/route-protocol.md sql': 'test/postgres/route-protocol.test.ts',
   'docs/operations/data.md sql': 'test/postgres/support/guide.ts',
   'docs/reference/database-clients.md js': 'test/postgres/ambient/reference.test.ts',
+  'docs/reference/database-clients.md prisma': 'test/postgres/versions/bundles.test.ts',
 };
 
 it('a test reads every kind of sample on every page', () => {
