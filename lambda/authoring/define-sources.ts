@@ -24,6 +24,7 @@ import { hookProblems, optionsOfRule, ruleProblems } from './rule-problems.ts';
 import { keyIfAny, usesOwn } from './serialize-helper.ts';
 import type { Source, SourceDefinition, Sources } from './source.ts';
 import type {
+  AcceptedSource,
   BodiesBySource,
   PresetsBySource,
   SourceDefinitions,
@@ -122,7 +123,7 @@ export function defineSources<const Bodies extends BodiesBySource, const Presets
   hooks?: HandlerOptions,
 ): Sources;
 export function defineSources(
-  sources: Readonly<Record<string, SourceDefinition<Readonly<Record<string, never>>>>>,
+  sources: Readonly<Record<string, AcceptedSource<Readonly<Record<string, never>>>>>,
   hooks: HandlerOptions = {},
 ): Sources {
   const problems = Object.keys(sources).length === 0 ? ['no source is defined'] : [];

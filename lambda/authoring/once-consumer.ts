@@ -82,9 +82,13 @@ export function onceConsumer<Payload = JsonValue>(
   handle: MessageHandler<Payload>,
   options?: ConsumerOptions,
 ): Consumer<Payload>;
-/** Creates a consumer with a handler for each topic. A message of a topic that is not listed is parked as `no-handler`. */
-export function onceConsumer(
-  handlers: TopicHandlers,
+/**
+ * Creates a consumer with a handler for each topic. A message of a topic that is not listed is parked as `no-handler`.
+ *
+ * @param handlers The map. A function is accepted too, so that a wrapper of type `typeof onceConsumer` can pass on either.
+ */
+export function onceConsumer<Payload = JsonValue>(
+  handlers: TopicHandlers | MessageHandler<Payload>,
   options?: ConsumerOptions,
 ): Consumer<ConsumedPayloads[keyof ConsumedPayloads]>;
 /** Repeats the first signature. TypeScript infers a generic argument from the first one, and `Parameters` reads the last. */

@@ -13,9 +13,17 @@ export type BodiesBySource = Readonly<Record<string, any>>;
 
 export type PresetsBySource = Readonly<Record<string, AnyPreset>>;
 
+/** Also accepts a rule class that has its own `rateLimit` member, which may be private or of any type. */
+type AcceptedEntry<Body> = EventEntry<Body> | Omit<EventRule<Body>, 'rateLimit'>;
+
+/** A source as `defineSources` accepts it. `SourceDefinition` stays narrower, so that `rateLimit` can be read from its rules. */
+export interface AcceptedSource<Bodies> extends Omit<SourceDefinition<never>, 'on'> {
+  readonly on: { readonly [Type in keyof Bodies]: AcceptedEntry<Bodies[Type]> };
+}
+
 /** Definitions in which no preset has SDK types: each handler declares its own body type. */
 export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource> = {
-  readonly [Name in keyof Bodies]: SourceDefinition<Bodies[Name]>;
+  readonly [Name in keyof Bodies]: AcceptedSource<Bodies[Name]>;
 } & {
   readonly [Name in keyof Presets]: SuggestedTypes<Presets[Name], NoInfer<At<Bodies, Name>>> & {
     readonly provider: Presets[Name] & TypedBodies<Readonly<Record<string, never>>>;
@@ -24,7 +32,7 @@ export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends Pre
 
 /** Definitions in which some preset has SDK types. */
 export type TypedSourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource, Outputs> = {
-  readonly [Name in keyof Bodies]: IsTyped<At<Presets, Name>> extends true ? unknown : SourceDefinition<Bodies[Name]>;
+  readonly [Name in keyof Bodies]: IsTyped<At<Presets, Name>> extends true ? unknown : AcceptedSource<Bodies[Name]>;
 } & {
   readonly [Name in keyof Presets]: { readonly provider: Presets[Name] } & NoInfer<
     IsTyped<Presets[Name]> extends true
@@ -47,7 +55,7 @@ type IsTyped<Preset> = [keyof BodiesOf<Preset>] extends [never] ? false : true;
  * parameters.
  */
 type InlineHandlers<Bodies> = [keyof Bodies] extends [never]
-  ? SourceDefinition<Readonly<Record<string, unknown>>>
+  ? AcceptedSource<Readonly<Record<string, unknown>>>
   : unknown;
 
 interface Schemas<Outputs> {
@@ -57,7 +65,7 @@ interface Schemas<Outputs> {
 /** A source whose keys select the body type. A rule's schema takes precedence, since the handler receives its output. */
 interface TypedSource<Bodies, Outputs> extends Omit<SourceDefinition<never>, 'on' | 'provider' | 'repairs'> {
   readonly on: {
-    readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?: EventEntry<
+    readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?: AcceptedEntry<
       unknown extends At<Outputs, Key> ? BodyFor<Bodies, Key> : At<Outputs, Key>
     >;
   };
