@@ -1,5 +1,13 @@
 /** Rule classes and wrappers that compiled with releases a26802f7 or 84e760b0. The type check is their test. */
-import { defineSources, type EventEntry, onceConsumer, stripe, type WebhookEvent } from '../../../lambda/oncehook.ts';
+import {
+  defineSources,
+  type EventEntry,
+  type HmacOptions,
+  onceConsumer,
+  stripe,
+  type WebhookEvent,
+} from '../../../lambda/oncehook.ts';
+import type { TestReceiver } from '../../../packages/local/testing.ts';
 
 type Paid = WebhookEvent<{ amount: number }>;
 
@@ -53,3 +61,7 @@ export const retrying: typeof onceConsumer = (handler, options) =>
 
 /** With 84e760b0, a value of that type takes a map too. */
 export const mapped = () => retrying({ receipt: async ({ topic }) => ({ topic }) });
+
+/** With 84e760b0, an event ID can have nested lists, and every `TestReceiver` has `repair`. */
+export const joined: HmacOptions['id'] = [['$.event', '$.payload.uri']];
+export const repair = (receiver: TestReceiver) => receiver.repair('tenfold', 'shop');
