@@ -1,6 +1,7 @@
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { once } from '../../core/once.ts';
 import { clientLimits } from '../client-limits.ts';
+import { readPlainJson } from './plain-json.ts';
 
 /** Ample for DynamoDB, which normally responds in single-digit milliseconds. */
 const REQUEST_TIMEOUT_MS = 1000;
@@ -25,5 +26,6 @@ export function createDynamoClient({ cacheMiddleware = true } = {}): DynamoDBCli
   client.middlewareStack.remove('loggerMiddleware');
   // The SDK would otherwise create a signer for each request, copying all its settings.
   client.config.signer = once(client.config.signer);
+  readPlainJson(client.config);
   return client;
 }
