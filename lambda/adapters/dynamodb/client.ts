@@ -1,4 +1,5 @@
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import { getSchemaSerdePlugin } from '@smithy/core/schema';
 import { once } from '../../core/once.ts';
 import { clientLimits } from '../client-limits.ts';
 import { readPlainJson } from './plain-json.ts';
@@ -26,6 +27,16 @@ export function createDynamoClient({ cacheMiddleware = true } = {}): DynamoDBCli
   client.middlewareStack.remove('loggerMiddleware');
   // The SDK would otherwise create a signer for each request, copying all its settings.
   client.config.signer = once(client.config.signer);
+  narrowSerdeSettings(client);
   readPlainJson(client.config);
   return client;
+}
+
+/** Reinstalls the SDK's serializer and deserializer with only the settings they use, which they copy for each request. */
+function narrowSerdeSettings({ config, middlewareStack }: DynamoDBClient): void {
+  const { protocol, endpoint, streamCollector } = config;
+  if (protocol === undefined) return;
+  middlewareStack.use(getSchemaSerdePlugin({ protocol, endpoint, streamCollector } as never));
+  // The plugin has also given these settings to the protocol, which needs the others and does not copy them.
+  protocol.setSerdeContext(config);
 }
