@@ -8,6 +8,12 @@ function toBytes(data: SourceData): Uint8Array {
   return ArrayBuffer.isView(data) ? Buffer.from(data.buffer, data.byteOffset, data.byteLength) : Buffer.from(data);
 }
 
+const hmac = (secret: SourceData, data: Uint8Array): Buffer =>
+  createHmac('sha256', toBytes(secret)).update(data).digest();
+
+/** The last HMAC with a text key. For every request, the SDK computes the same one to look up its cached signing key. */
+let last: { readonly secret: string; readonly data: Buffer; readonly digest: Buffer } | undefined;
+
 /** The SDK's `sha256` option. It hashes in one call, where the default creates and copies a stream for every digest. */
 export class OneShotSha256 {
   readonly #secret: SourceData | undefined;
@@ -23,8 +29,11 @@ export class OneShotSha256 {
 
   async digest(): Promise<Uint8Array> {
     const data = Buffer.concat(this.#chunks);
-    if (this.#secret === undefined) return hash('sha256', data, 'buffer');
-    return createHmac('sha256', toBytes(this.#secret)).update(data).digest();
+    const secret = this.#secret;
+    if (secret === undefined) return hash('sha256', data, 'buffer');
+    if (typeof secret !== 'string') return hmac(secret, data);
+    if (last?.secret !== secret || !last.data.equals(data)) last = { secret, data, digest: hmac(secret, data) };
+    return Buffer.from(last.digest);
   }
 
   reset(): void {

@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto';
 import { PassThrough, Readable } from 'node:stream';
 import { DynamoDBClient, type DynamoDBClientConfig } from '@aws-sdk/client-dynamodb';
 import { expect, it } from 'vitest';
@@ -13,6 +14,18 @@ it("signs a request exactly as the SDK's own hash does", async () => {
   };
 
   expect(await sign({ sha256: OneShotSha256 })).toEqual(await sign({}));
+});
+
+it('computes the right HMAC when the key or the data repeats, even if a caller has changed an earlier result', async () => {
+  for (const [key = '', data = ''] of ['ax', 'ax', 'ay', 'by', 'ax']) {
+    const sha256 = new OneShotSha256(key);
+    sha256.update(data);
+
+    const digest = await sha256.digest();
+
+    expect(digest).toEqual(createHmac('sha256', key).update(data).digest());
+    digest.fill(0);
+  }
 });
 
 it('collects a response that arrives in chunks', async () => {
