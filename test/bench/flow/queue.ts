@@ -1,5 +1,6 @@
 import type { SendMessageRequest } from '@aws-sdk/client-sqs';
 import type { Clock } from '../../../lambda/core/ports.ts';
+import { createGroups } from './groups.ts';
 
 export interface Message {
   readonly id: string;
@@ -10,10 +11,7 @@ export interface Message {
   firstReceivedAtMs?: number;
 }
 
-/**
- * A standard SQS queue with ideal fair queuing: the message groups that have a visible message take turns, and each
- * group's messages leave in the order in which they became visible.
- */
+/** A standard SQS queue with fair queuing; see `groups.ts`. */
 export interface FairQueue {
   send(request: Message['request']): void;
   /** Takes the next visible message, which is in flight until it is deleted or becomes visible again. */
@@ -28,11 +26,11 @@ export interface FairQueue {
   readonly peakInFlight: () => number;
 }
 
-export function createFairQueue(clock: Pick<Clock, 'now'>): FairQueue {
+/** @param lateMs Returns how long after it is due a message becomes visible. */
+export function createFairQueue(clock: Pick<Clock, 'now'>, lateMs: () => number): FairQueue {
   /** Sorted so that the next message to become visible is last. */
   const invisible: Message[] = [];
-  const groups = new Map<string | undefined, Message[]>();
-  const inFlight = new Set<Message>();
+  const groups = createGroups<Message>(clock);
   let [sent, size, peakInFlight] = [0, 0, 0];
 
   function schedule(message: Message): void {
@@ -48,38 +46,34 @@ export function createFairQueue(clock: Pick<Clock, 'now'>): FairQueue {
   function revealDue(): void {
     for (let due = invisible.at(-1); due !== undefined && due.visibleAtMs <= clock.now(); due = invisible.at(-1)) {
       invisible.pop();
-      inFlight.delete(due);
-      const group = groups.get(due.request.MessageGroupId) ?? [];
-      groups.set(due.request.MessageGroupId, group);
-      group.push(due);
+      groups.reveal(due);
     }
   }
 
   return {
     send(request) {
       const sentAtMs = clock.now();
-      const visibleAtMs = sentAtMs + (request.DelaySeconds ?? 0) * 1000;
+      const visibleAtMs = sentAtMs + (request.DelaySeconds ?? 0) * 1000 + lateMs();
       [sent, size] = [sent + 1, size + 1];
       schedule({ id: `message-${sent}`, request, sentAtMs, visibleAtMs, receives: 0 });
     },
     receive() {
       revealDue();
-      const [[name, group] = [undefined, []]] = groups;
-      const message = group.shift();
+      const message = groups.take();
       if (message === undefined) return undefined;
-      groups.delete(name);
-      if (group.length > 0) groups.set(name, group);
       message.receives += 1;
       message.firstReceivedAtMs ??= clock.now();
-      peakInFlight = Math.max(peakInFlight, inFlight.add(message).size);
+      peakInFlight = Math.max(peakInFlight, groups.inFlight());
       return message;
     },
     hide(message, untilMs) {
-      message.visibleAtMs = untilMs;
+      groups.finish(message);
+      message.visibleAtMs = untilMs + lateMs();
       schedule(message);
     },
     delete(message) {
-      inFlight.delete(message);
+      groups.finish(message);
+      groups.delete(message);
       size -= 1;
     },
     nextVisibleAtMs: () => invisible.at(-1)?.visibleAtMs,

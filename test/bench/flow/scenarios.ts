@@ -3,6 +3,7 @@ import type { Sources } from '../../../lambda/authoring/source.ts';
 import type { Clock, PostRequest, PostResult } from '../../../lambda/core/ports.ts';
 import { milliseconds } from '../../../lambda/core/time.ts';
 import { T0 } from '../../support/manual-clock.ts';
+import { seededRandom } from '../../support/simulated-time.ts';
 import { type Checkout, hasRateLimit } from './checkout.ts';
 import { type Delivery, SECRET, type Simulation, simulate } from './simulate.ts';
 
@@ -46,9 +47,25 @@ const forwardTo =
       `https://app.example.com/${++instances}`,
       checkout.readForwardOptions({ secret: 'app' }),
     );
-    const limit: object = rateLimit !== undefined && hasRateLimit(checkout) ? { rateLimit } : {};
-    return checkout.defineSources({ shop: { provider: checkout.standardWebhooks(), on: { '*': handle }, ...limit } });
+    const shop = { provider: checkout.standardWebhooks(), on: { '*': handle }, ...limitIn(checkout, rateLimit) };
+    return checkout.defineSources({ shop });
   };
+
+/** Two queued sources. The handler of `shop` takes `handlerMs`, and that of `other` takes no time. */
+const handleIn =
+  (checkout: Checkout, handlerMs: number, rateLimit: object) =>
+  (clock: Clock): Sources => {
+    const queued = { provider: checkout.standardWebhooks(), process: 'queued' } as const;
+    return checkout.defineSources({
+      shop: { ...queued, on: { '*': () => clock.sleep(milliseconds(handlerMs)) }, ...limitIn(checkout, rateLimit) },
+      other: { ...queued, on: { '*': async () => {} } },
+    });
+  };
+
+const limitIn = (checkout: Checkout, rateLimit: object | undefined): object =>
+  rateLimit !== undefined && hasRateLimit(checkout) ? { rateLimit } : {};
+
+const key = (event: { readonly body: { readonly data: { readonly tenant: string } } }) => event.body.data.tenant;
 
 const evenly = (count: number, everyMs: number): readonly Delivery[] =>
   Array.from({ length: count }, (_, n) => ({ id: `evt_${n}`, atMs: n * everyMs }));
@@ -77,7 +94,6 @@ const perEvent = ({ dynamodbRequests, sqsRequests, processedAtMs }: Simulation):
 
 const tenants: Measure = async (checkout, seed) => {
   const others = evenly(100, 200).map(({ id, atMs }) => ({ id: `other_${id}`, tenant: id, atMs: atMs + 1 }));
-  const key = (event: { readonly body: { readonly data: { readonly tenant: string } } }) => event.body.data.tenant;
   const { processedAtMs } = await simulate(checkout, seed, {
     deliveries: [...burstOf(10_000), ...others].toSorted((a, b) => a.atMs - b.atMs),
     sources: forwardTo(checkout, healthy, { perSecond: 18, key }),
@@ -86,6 +102,38 @@ const tenants: Measure = async (checkout, seed) => {
   const longestMs = Math.max(...others.map(({ id, atMs }) => (processedAtMs.get(id) ?? Number.NaN) - atMs));
   const measure = "100 tenants behind one tenant's 10,000 events, `key`, five workers: longest wait";
   return [[measure, '≤ 10 s', `${(longestMs / 1000).toFixed(1)} s`]];
+};
+
+const secondSource: Measure = async (checkout, seed) => {
+  const random = seededRandom(seed);
+  const busy = burstOf(4000).map((delivery) => ({ ...delivery, tenant: `shop_${Math.floor(random() * 200)}` }));
+  const other = { id: 'other', source: 'other', atMs: 12_000 } as const;
+  const sources = handleIn(checkout, 1000, { perSecond: 2, key });
+  const { processedAtMs } = await simulate(checkout, seed, { deliveries: [...busy, other], sources });
+  const waitMs = (processedAtMs.get(other.id) ?? Number.NaN) - other.atMs;
+  const measure = "A second source behind 200 tenants' 4,000 events, `key`, a one-second handler: wait";
+  return [[measure, '≤ 2 s', `${(waitMs / 1000).toFixed(1)} s`]];
+};
+
+const waves: Measure = async (checkout, seed) => {
+  const sources = handleIn(checkout, 200, { perSecond: 2 });
+  // A hop then takes the 40 ms that the manual assumes.
+  const paused = { pausedUntilMs: 10_000, overheadMs: 30 };
+  const run = await simulate(checkout, seed, { deliveries: burstOf(3000), sources, ...paused });
+  const measure = '3,000 events after a pause, `perSecond: 2`: invocations in the busiest second after the first hop';
+  return [
+    [measure, '≤ 40', whole(run.peakReturns)],
+    ['DynamoDB / SQS requests per event', '', perEvent(run)],
+  ];
+};
+
+const lateMessages: Measure = async (checkout, seed) => {
+  const [count, perSecond] = [300, 0.2];
+  const sources = handleIn(checkout, 200, { perSecond });
+  const run = await simulate(checkout, seed, { deliveries: burstOf(count), sources, maxLateMs: 3000 });
+  const times = [...run.processedAtMs.values()];
+  const share = ((count - 1) * 1000) / (Math.max(...times) - Math.min(...times)) / perSecond;
+  return [['300 events, `perSecond: 0.2`, messages up to 3 s late: share of the limit', '≥ 0.95', share.toFixed(2)]];
 };
 
 const outageOf =
@@ -172,6 +220,9 @@ export const SCENARIOS: Readonly<Record<string, Measure>> = {
   requests,
   burst,
   tenants,
+  'second-source': secondSource,
+  waves,
+  'late-messages': lateMessages,
   'short-outage': outageOf(1),
   'long-outage': outageOf(6),
   'retry-later': retryLater,

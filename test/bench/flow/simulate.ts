@@ -34,16 +34,24 @@ export interface Delivery {
   /** Counted from the start of the simulation. */
   readonly atMs: number;
   readonly tenant?: string;
+  /** @default 'shop' */
+  readonly source?: 'shop' | 'other';
 }
 
 export interface Scenario {
-  /** In order of arrival. All go to the source `shop`. */
+  /** In order of arrival. */
   readonly deliveries: readonly Delivery[];
   /** Called once for each function instance, because instances share no memory. */
   readonly sources: (clock: Clock) => Sources;
   readonly workers?: number;
   /** Each message goes to a random idle instance, and another one starts when all are busy. @default 5 */
   readonly warmInstances?: number;
+  /** The worker receives nothing before this time, counted from the start. */
+  readonly pausedUntilMs?: number;
+  /** Each message becomes visible a random time after it is due, up to this long. @default 0 */
+  readonly maxLateMs?: number;
+  /** The time that an invocation takes in addition to its requests. @default 10 */
+  readonly overheadMs?: number;
   readonly hasHistory?: boolean;
   /** Needs `hasHistory`. */
   readonly hasEffects?: boolean;
@@ -55,16 +63,19 @@ export interface Simulation {
   readonly dynamodbRequests: number;
   readonly sqsRequests: number;
   readonly peakInFlight: number;
+  /** The most invocations in one second, without those for the first message of an event. */
+  readonly peakReturns: number;
 }
 
 /** @throws If an event is parked, lost or processed twice. */
 export async function simulate(checkout: Checkout, seed: number, scenario: Scenario): Promise<Simulation> {
-  const { deliveries, workers = WORKERS, warmInstances = 5 } = scenario;
+  const { deliveries, workers = WORKERS, warmInstances = 5, pausedUntilMs, maxLateMs = 0, overheadMs = 10 } = scenario;
   const clock = createSimulatedTime(T0);
-  const [random, pick] = [seededRandom(seed), seededRandom(seed + 1)];
+  const [random, pick, late] = [seededRandom(seed), seededRandom(seed + 1), seededRandom(seed + 2)];
   const store = createStore({ now: clock.now });
   for (const table of [...tables, HISTORY_TABLE]) store.run('CreateTable', table);
-  const queue = createFairQueue(clock);
+  const queue = createFairQueue(clock, () => Math.floor(late() * maxLateMs));
+  const returnsBySecond = new Map<number, number>();
   const hiddenUntilMs = new Map<string, number>();
   const processedAtMs = new Map<string, number>();
   const problems: string[] = [];
@@ -103,7 +114,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     },
     dynamodb: { send: (command: never) => clock.sleep(REQUEST).then(() => serveDynamoDb(command)) },
     sqs: { send: ({ input }: { readonly input: never }) => clock.sleep(REQUEST).then(() => serveSqs(input)) } as never,
-    secretsManager: { send: async () => ({ SecretString: JSON.stringify({ shop: [SECRET] }) }) },
+    secretsManager: { send: async () => ({ SecretString: JSON.stringify({ shop: [SECRET], other: [SECRET] }) }) },
     bodies: objects,
     history:
       scenario.hasHistory === true
@@ -135,7 +146,10 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     busy += 1;
     const [work = startInstance()] = idle.splice(Math.floor(pick() * idle.length), 1);
     hiddenUntilMs.set(message.id, clock.now() + VISIBILITY_MS);
-    await clock.sleep(REQUEST);
+    const second = Math.floor(clock.now() / 1000);
+    if (message.receives > 1 || message.request.MessageBody?.includes('"lineage"'))
+      returnsBySecond.set(second, (returnsBySecond.get(second) ?? 0) + 1);
+    await clock.sleep(milliseconds(overheadMs));
     const { batchItemFailures } = await work({ Records: [toRecord(message)] }, invocation(WORK_TIMEOUT_MS));
     const isKept = batchItemFailures.length > 0;
     sqsRequests += isKept ? 1 : 2;
@@ -149,6 +163,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
 
   async function poll(): Promise<void> {
     const timers = new Set<number>();
+    if (pausedUntilMs !== undefined) await clock.sleep(milliseconds(pausedUntilMs));
     while (responses < deliveries.length || queue.size() > 0) {
       const message = busy < workers ? queue.receive() : undefined;
       if (message !== undefined) {
@@ -170,15 +185,16 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   const lost = deliveries.find(({ id }) => !processedAtMs.has(id));
   const [problem = lost && `${lost.id} was not processed`] = problems;
   if (problem !== undefined) throw new Error(problem);
-  return { processedAtMs, dynamodbRequests, sqsRequests, peakInFlight: queue.peakInFlight() };
+  const peakReturns = Math.max(0, ...returnsBySecond.values());
+  return { processedAtMs, dynamodbRequests, sqsRequests, peakInFlight: queue.peakInFlight(), peakReturns };
 }
 
 /** Builds a Standard Webhooks delivery. */
-function sign({ id, tenant = 'only' }: Delivery, nowMs: number): object {
+function sign({ id, tenant = 'only', source = 'shop' }: Delivery, nowMs: number): object {
   const body = JSON.stringify({ type: 'order.paid', data: { tenant } });
   const timestamp = String(Math.floor(nowMs / 1000));
   const hmac = createHmac('sha256', Buffer.from(SECRET, 'base64')).update(`${id}.${timestamp}.${body}`);
   const signature = `v1,${hmac.digest('base64')}`;
   const headers = { 'webhook-id': id, 'webhook-timestamp': timestamp, 'webhook-signature': signature };
-  return toApiEvent('shop', { body, headers: { 'content-type': 'application/json', ...headers } });
+  return toApiEvent(source, { body, headers: { 'content-type': 'application/json', ...headers } });
 }
