@@ -2,6 +2,7 @@ import type { SQSClient } from '@aws-sdk/client-sqs';
 import { OncehookError } from '../../core/errors.ts';
 import type { BodyStore } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
+import { createFirstGroups, waitingGroupOf } from '../../core/queue/event-group.ts';
 import type { DurationMs } from '../../core/time.ts';
 import { createEventMessages } from './event-message.ts';
 import { sendBatch, toBatches } from './send-batch.ts';
@@ -22,14 +23,15 @@ export type EventsQueue = ReturnType<typeof createEventsQueue>;
 export type DeadLetters = ReturnType<typeof createDeadLetters>;
 
 /**
- * The events queue. Each message's group is its source, so that SQS fair queuing stops one source's backlog from
- * delaying the others. With the `key` of a rate limit, each tenant of the source has its own group.
+ * The events queue. Its message groups stop the backlog of one source or tenant from delaying the others; see
+ * `core/queue/event-group.ts`.
  *
  * @param bodies See {@link createEventMessages}.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-fair-queues.html
  */
 export function createEventsQueue(client: Client, url: string, bodies?: Pick<BodyStore, 'put'>) {
   const toMessage = createEventMessages(bodies);
+  const firstGroupOf = createFirstGroups();
   return {
     /**
      * Resolves once SQS has stored the event.
@@ -39,14 +41,18 @@ export function createEventsQueue(client: Client, url: string, bodies?: Pick<Bod
      */
     async send(envelope: Envelope, delay: DurationMs): Promise<void> {
       const DelaySeconds = Math.min(MAX_DELAY_SECONDS, Math.ceil(delay / 1000));
-      const message = { MessageBody: await toMessage(envelope), DelaySeconds, MessageGroupId: groupOf(envelope) };
+      const message = {
+        MessageBody: await toMessage(envelope),
+        DelaySeconds,
+        MessageGroupId: waitingGroupOf(envelope),
+      };
       await sendMessage(client, url, message);
     },
     /** Sends the events of one delivery, and returns whether each one was accepted. An AWS failure does not throw. */
     async sendAll(envelopes: readonly Envelope[]): Promise<readonly boolean[]> {
       try {
         const messages = await Promise.all(envelopes.map(toMessage));
-        return await sendInBatches(client, url, messages, envelopes.map(groupOf));
+        return await sendInBatches(client, url, messages, envelopes.map(firstGroupOf));
       } catch (error) {
         if (!(error instanceof OncehookError)) throw error;
         return envelopes.map(() => false);
@@ -65,9 +71,6 @@ export function createDeadLetters(client: Client, url: string, bodies?: Pick<Bod
     },
   };
 }
-
-const groupOf = ({ source, wait }: Envelope): string =>
-  wait?.tenant === undefined ? source : `${source}#${wait.tenant}`;
 
 /** @param groups The group ID of each message. */
 async function sendInBatches(

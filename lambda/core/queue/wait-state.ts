@@ -67,7 +67,7 @@ export interface WaitState {
   readonly hop?: Hop | undefined;
   readonly early?: EarlyRetry | undefined;
   readonly slot?: Slot | undefined;
-  /** The hash of the rate limit's `key`. It selects the message group. */
+  /** The hash of the rate limit's `key`. It names the message group of a busy tenant; see `event-group.ts`. */
   readonly tenant?: string | undefined;
   /** An operator forced the redrive, so the event is processed regardless of its age. */
   readonly force?: boolean | undefined;

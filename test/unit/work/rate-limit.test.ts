@@ -190,22 +190,34 @@ describe('rateLimit', () => {
 });
 
 describe('the key of rateLimit', () => {
-  it('gives each tenant its own schedule and message group, and is stored only as a hash', async () => {
+  it('gives each tenant its own schedule, and a group for its slots, and is stored only as a hash', async () => {
     const backlog = await limitedTo(1, ({ body }) => body.shop);
     await deliver(backlog, 3, 'big', { shop: 'big.example' });
     await backlog.deliver('small', { shop: 'small.example' });
     const groups = () => backlog.queues.messages(EVENTS).map(({ groupId }) => groupId);
-    const [big, , , small] = groups();
+    expect(groups()).toEqual(['shop', 'shop', 'shop', 'shop']);
 
     await backlog.runUntil(0);
 
     expect(backlog.runs.map(({ id }) => id)).toEqual(['big0', 'small']);
-    expect(small).not.toBe(big);
-    expect(groups()).toEqual([big, big]);
+    expect(groups()).toEqual(Array(2).fill(expect.stringMatching(/^shop#[0-9a-f]{16}$/)));
     expect(JSON.stringify([groups(), await backlog.stage.items('inbox')])).not.toContain('.example');
   });
 
-  it.each([4, 101])('applies to each of the %i entries of a batch', async (count) => {
+  it("returns a message to its source's group once it has used its slot", async () => {
+    const backlog = await limitedTo(1, ({ body }) => body.shop);
+    backlog.failure = down;
+    await deliver(backlog, 2, 'e', { shop: 'a' });
+
+    await backlog.runUntil(1);
+
+    expect(backlog.queues.messages(EVENTS).map(({ groupId }) => groupId)).toEqual(['shop', 'shop']);
+  });
+
+  it.each([
+    [4, 1],
+    [101, 3],
+  ])('applies to each of the %i entries of a batch, which use %i groups', async (count, groups) => {
     const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true, batch: '$' });
     const backlog = await createBacklog(() => ({
       provider,
@@ -214,7 +226,7 @@ describe('the key of rateLimit', () => {
     const entries = Array.from({ length: count }, (_, n) => ({ id: `e${n}`, type: 'note', shop: n % 2 }));
     await backlog.sendSigned('shop', { body: JSON.stringify(entries) });
     if (count > 100) await backlog.work();
-    expect(new Set(backlog.queues.messages(EVENTS).map(({ groupId }) => groupId)).size).toBe(2);
+    expect(new Set(backlog.queues.messages(EVENTS).map(({ groupId }) => groupId)).size).toBe(groups);
 
     await backlog.runUntil(1);
 

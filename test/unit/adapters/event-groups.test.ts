@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { createEventsQueue } from '../../../lambda/adapters/sqs/events-queue.ts';
+import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
+import { anEvent } from '../../support/events.ts';
+import { createManualClock } from '../../support/manual-clock.ts';
+import { createMemoryQueues } from '../../support/memory-queues.ts';
+import { EVENTS } from '../../support/receiver.ts';
+
+type Sender = readonly [source: string, tenant: string | undefined];
+
+/** Queues one event for each sender, and returns the message groups. */
+async function groupsOf(senders: readonly Sender[]): Promise<readonly (string | undefined)[]> {
+  const queues = createMemoryQueues(createManualClock());
+  const events = createEventsQueue(queues.client, EVENTS);
+  for (const [source, tenant] of senders)
+    await events.sendAll([{ ...toEnvelope(anEvent({ source })), wait: { tenant } }]);
+  return queues.messages(EVENTS).map(({ groupId }) => groupId);
+}
+
+const times = (count: number, ...sender: Sender): readonly Sender[] => Array(count).fill(sender);
+
+it("keeps 200 equally busy tenants in their source's group, so that SQS can demote it", async () => {
+  const groups = await groupsOf(Array.from({ length: 400 }, (_, n) => ['shop', `t${n % 200}`]));
+
+  expect(new Set(groups)).toEqual(new Set(['shop']));
+});
+
+it.each([
+  [8, 0, 'shop', 'shop'],
+  [9, 0, 'shop', 'shop#big'],
+  [9, 40, 'shop', 'shop#big'],
+  [9, 41, 'shop', 'shop'],
+  [9, 41, 'other', 'shop#big'],
+])(
+  "after %i of a tenant's events and %i others of the source %s, its next has the group %s",
+  async (own, others, source, group) => {
+    const groups = await groupsOf([...times(own, 'shop', 'big'), ...times(others, source, undefined), ['shop', 'big']]);
+
+    expect(groups.at(-1)).toBe(group);
+  },
+);
