@@ -9,6 +9,9 @@
  * A hop keeps the sent time and the receive count of the message that it replaces. The sent time places the message
  * before or after a park, so with a new one a leftover message would restart a parked or discarded event.
  *
+ * The first hop of a long wait is shortened at random. Otherwise messages that began to wait together would return
+ * together every five minutes, and could throttle the receive function.
+ *
  * The new message is sent before the old one is deleted, so a crash between the two leaves two copies. They share a
  * lineage, which the inbox row records together with its next attempt. The copy that comes second finds that time and
  * waits until then, so copies do not multiply attempts. It is never dropped, because it may be the only one left.
@@ -51,6 +54,9 @@ export interface Received {
 /** The longest hop. It is the time that a backlog takes to notice a recovery, and it sets the cost of a long wait. */
 const LONGEST_HOP = seconds(300);
 
+/** A hop that returns later than this was held up with others, for example by a pause, so its wait is spread again. */
+const HELD_UP = seconds(60);
+
 /** Leaves the message in the queue, hidden for `delay`. */
 export async function hide(deps: WaitDeps, message: QueueMessage, delay: DurationMs): Promise<MessageOutcome> {
   await deps.visibility.hide(message, delay);
@@ -59,22 +65,26 @@ export async function hide(deps: WaitDeps, message: QueueMessage, delay: Duratio
 
 /** Delays a message that is not due, without an attempt. */
 export function waitUntil(deps: WaitDeps, received: Received, until: EpochMs): Promise<MessageOutcome> {
-  const { wait } = received.envelope;
-  // A receive that only continues an earlier hop is not counted.
-  const receives = withoutHops(wait, received.message).receives - (wait.hop === undefined ? 0 : 1);
-  return hop(deps, received, wait, until, receives);
+  const { message, envelope } = received;
+  const now = deps.clock.now();
+  const isFirst = envelope.wait.hop === undefined || between(message.sentAt ?? now, now) > LONGEST_HOP + HELD_UP;
+  return hop(deps, received, envelope.wait, { until, receives: receivesBefore(received), isFirst });
 }
+
+/** The receives of a message that hops without an attempt. One that only continues an earlier hop is not counted. */
+const receivesBefore = ({ message, envelope: { wait } }: Received): number =>
+  withoutHops(wait, message).receives - (wait.hop === undefined ? 0 : 1);
 
 /** Delays a message that has reserved a slot. */
 export function waitForSlot(
   deps: WaitDeps,
-  { message, envelope }: Received,
+  received: Received,
   reserved: { readonly slot: Slot; readonly tenant: string | undefined },
 ): Promise<MessageOutcome> {
-  const { at } = reserved.slot;
-  return mustHideForSlot({ message, envelope })
-    ? hide(deps, message, between(deps.clock.now(), at))
-    : waitUntil(deps, { message, envelope: { ...envelope, wait: withSlot(envelope.wait, reserved) } }, at);
+  const until = reserved.slot.at;
+  if (mustHideForSlot(received)) return hide(deps, received.message, between(deps.clock.now(), until));
+  const wait = withSlot(received.envelope.wait, reserved);
+  return hop(deps, received, wait, { until, receives: receivesBefore(received), isFirst: true });
 }
 
 /**
@@ -109,7 +119,7 @@ export async function endMessage(
   const hopUntil = (notBefore: EpochMs, early?: EarlyRetry): Promise<MessageOutcome> =>
     mustStay(wait)
       ? hide(deps, message, between(deps.clock.now(), notBefore))
-      : hop(deps, received, afterAttempt(wait, notBefore, early), notBefore, receives);
+      : hop(deps, received, afterAttempt(wait, notBefore, early), { until: notBefore, receives, isFirst: true });
   switch (outcome.kind) {
     case 'processed':
     case 'duplicate':
@@ -153,12 +163,13 @@ async function hop(
   deps: WaitDeps,
   received: Received,
   wait: WaitState,
-  until: EpochMs,
-  receives: number,
+  { until, receives, isFirst }: { readonly until: EpochMs; readonly receives: number; readonly isFirst: boolean },
 ): Promise<MessageOutcome> {
   const { message } = received;
   const left = (): DurationMs => milliseconds(Math.max(0, between(deps.clock.now(), until)));
-  const delay = milliseconds(Math.min(left(), LONGEST_HOP));
+  // The share is uniform. `testReceiver` always draws 0.5, which gives the whole hop.
+  const share = isFirst && left() > LONGEST_HOP ? 1 - Math.abs(2 * deps.chance.random() - 1) : 1;
+  const delay = milliseconds(Math.min(left(), Math.ceil(share * LONGEST_HOP)));
   const isSent = await resend(deps, received, withHop(wait, message, receives), delay);
   return isSent ? 'done' : hide(deps, message, left());
 }

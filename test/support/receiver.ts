@@ -54,6 +54,8 @@ export interface Receiver {
   /** Redrives all messages in the DLQ, either unchanged, as the SQS console does, or as the CLI rewrites them. */
   redrive(by?: 'console' | 'command line'): void;
   readonly clock: ManualClock;
+  /** Draws 0.5, unless a test replaces `random`. */
+  readonly chance: { random: () => number };
   /** The secret's value in Secrets Manager, or the error that reading it throws. */
   secretText: string | Error;
   /** A read of the secret waits for this. */
@@ -165,6 +167,7 @@ export async function createReceiver(
       }
     },
     clock,
+    chance: parts.chance,
     outcomes,
     ended,
     rejections,

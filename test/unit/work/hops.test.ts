@@ -116,6 +116,58 @@ describe('a long wait', () => {
   });
 });
 
+describe('the first hop of a wait', () => {
+  /** The seconds until each of the next returns of the only message. */
+  async function nextHops(backlog: Backlog, count: number): Promise<readonly number[]> {
+    const hops = [];
+    while (hops.length < count) {
+      await backlog.workAll();
+      const delayMs = (backlog.queues.messages(EVENTS)[0]?.visibleAt ?? 0) - backlog.clock.now();
+      hops.push(delayMs / 1000);
+      backlog.clock.advance(delayMs);
+    }
+    return hops;
+  }
+
+  async function slotted(waitSeconds: number, random: number): Promise<Backlog> {
+    const backlog = await createBacklog(() => ({ rateLimit: { perSecond: 1 / waitSeconds } }));
+    backlog.chance.random = () => random;
+    for (const id of ['e1', 'e2']) await backlog.deliver(id);
+    return backlog;
+  }
+
+  it.each([
+    [1000, 0.5, [300, 300, 300, 100]],
+    [1000, 0.25, [150, 300, 300, 250]],
+    [1000, 0.875, [75, 300, 300, 300, 25]],
+    [300, 0.25, [300]],
+    [301, 0.25, [150, 151]],
+  ])('of %i seconds for a slot, with a draw of %d, begins the hops %j', async (waitSeconds, random, hops) => {
+    expect(await nextHops(await slotted(waitSeconds, random), hops.length)).toEqual(hops);
+  });
+
+  it('for a retry is shortened too', async () => {
+    const backlog = await failing('e1');
+    await backlog.runUntil(1904);
+    backlog.clock.advance(1000);
+    backlog.chance.random = () => 0.25;
+
+    expect(await nextHops(backlog, 4)).toEqual([150, 300, 300, 150]);
+  });
+
+  it.each([
+    [60, 300],
+    [61, 150],
+  ])('after a pause that delayed the message by %i seconds takes %i', async (lateSeconds, expected) => {
+    const backlog = await slotted(2000, 0.25);
+    await nextHops(backlog, 2);
+
+    backlog.clock.advance(lateSeconds * 1000);
+
+    expect(await nextHops(backlog, 2)).toEqual([expected, 300]);
+  });
+});
+
 describe('a redrive that fails for long', () => {
   async function redriven(reason: 'permanent' | 'unconfirmed'): Promise<Backlog> {
     const backlog = await failing();
