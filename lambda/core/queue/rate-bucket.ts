@@ -59,6 +59,9 @@ const SECOND_US = 1_000_000;
  */
 const ABANDONED_US = 60 * SECOND_US;
 
+/** Two attempts can start this much closer than the interval, if the first was late. It covers a cold start. */
+const LONGEST_LATENESS_US = 10 * SECOND_US;
+
 const intervalOf = (perSecond: number): number => Math.max(1, Math.floor(SECOND_US / perSecond));
 
 export const toUs = (at: EpochMs): number => Math.floor(at * 1000);
@@ -81,9 +84,10 @@ export function changeFor(
   const intervalUs = intervalOf(perSecond);
   // The bucket holds one second's worth of tokens, and at least one.
   const burstUs = (Math.max(1, Math.floor(perSecond)) - 1) * intervalUs;
-  // SQS rounds a delay up to whole seconds, so a message returns up to a second after its slot. Its token is kept for a
-  // little longer than that. Otherwise that time would be lost, and the following slots would find no token.
-  const graceUs = hasSlot ? SECOND_US - burstUs + Math.min(intervalUs, SECOND_US) : 0;
+  // SQS rounds a delay up to whole seconds, so a message returns up to a second after its slot, and it may be delivered
+  // late as well. Its token is kept for up to one more interval. Otherwise the schedule would restart from now, and the
+  // next message would find no token and lose its slot.
+  const graceUs = hasSlot ? SECOND_US - burstUs + Math.min(intervalUs, LONGEST_LATENESS_US) : 0;
   const abandonedUs = nowUs - ABANDONED_US;
   const isItsTurn = hasSlot || lastSlotUs <= nowUs || fullAtUs <= abandonedUs;
   if (isItsTurn && fullAtUs < nowUs - graceUs)

@@ -99,6 +99,24 @@ describe('rateLimit', () => {
     expect(times(backlog)).toEqual([0, 0, 100, 100, 101, 101, 102, 102]);
   });
 
+  it.each([
+    [0.2, 3, [0, 8, 10, 15]],
+    [1 / 60, 11, [0, 71, 120, 180]],
+    [1 / 60, 12, [0, 72, 180, 240]],
+  ])(
+    'of %d a second, with a message that is %i seconds late, runs at the seconds %j',
+    async (perSecond, late, expected) => {
+      const backlog = await limitedTo(perSecond);
+      await deliver(backlog, 4);
+      await backlog.runUntil(0);
+
+      backlog.clock.advance((1 / perSecond + late) * 1000);
+      await backlog.runUntil(300);
+
+      expect(times(backlog)).toEqual(expected);
+    },
+  );
+
   it('does not let a new event take the token of a waiting one', async () => {
     const backlog = await limitedTo(0.1);
     await deliver(backlog, 3);
