@@ -53,10 +53,20 @@ export function slotDueAt(wait: WaitState, limit: RuleLimit | undefined, now: Ep
   return epochMs(Math.min(slot.at, plus(now, LONGEST_SLOT_WAIT - slotWaitOf(wait, now))));
 }
 
+/**
+ * A bucket is not read first. If the guess is wrong, the failed update returns its state. A schedule that was ahead of
+ * `now` still is, so a new message reserves at once, without a write that would fail.
+ */
+function guessBucket(last: Bucket | undefined, hasSlot: boolean, now: EpochMs): Bucket {
+  const nowUs = toUs(now);
+  if (!hasSlot && last !== undefined && last.lastSlotUs > nowUs) return last;
+  return { fullAtUs: hasSlot || (last?.fullAtUs ?? 0) > nowUs ? nowUs : 0, lastSlotUs: 0 };
+}
+
 /** The returned function throws an OncehookError if DynamoDB fails. */
 export function createAdmit(deps: AdmitDeps): Admit {
   const { buckets, clock, telemetry } = deps;
-  const fullAtUs = new Map<string, number>();
+  const remembered = new Map<string, Bucket>();
 
   return async (limit, event, received, invocation) => {
     const { message } = received;
@@ -74,19 +84,13 @@ export function createAdmit(deps: AdmitDeps): Admit {
     const key = bucketKey(limit, tenant);
     // A hidden message cannot record its slot, so one that has been received before is assumed to have one.
     const hasSlot = wait.slot?.perSecond === perSecond || (mustHideForSlot(received) && message.receives > 1);
-    // The bucket is not read first. If this guess about it is wrong, the failed update returns its state.
-    const isInUse = hasSlot || (fullAtUs.get(key) ?? 0) > toUs(startedAt);
     let seen: Bucket | undefined;
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const now = clock.now();
-      const change = changeFor(
-        seen ?? { fullAtUs: isInUse ? toUs(now) : 0, lastSlotUs: 0 },
-        { perSecond, hasSlot },
-        now,
-      );
+      const change = changeFor(seen ?? guessBucket(remembered.get(key), hasSlot, now), { perSecond, hasSlot }, now);
       const { isWritten, bucket } = await retryWrite(deps, invocation, () => buckets.update(key, change, now));
-      if (fullAtUs.size >= REMEMBERED_BUCKETS) fullAtUs.clear();
-      fullAtUs.set(key, bucket.fullAtUs);
+      if (remembered.size >= REMEMBERED_BUCKETS) remembered.clear();
+      remembered.set(key, bucket);
       seen = bucket;
       if (!isWritten) continue;
       if (change.kind === 'first-token' || change.kind === 'next-token') return { kind: 'admitted' };

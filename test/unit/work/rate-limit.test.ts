@@ -42,13 +42,13 @@ describe('rateLimit', () => {
     expect(backlog.outcomes.slice(7)).toEqual(expected.map(() => ({ kind: 'processed', attempt: 1 })));
   });
 
-  it('adds one request to an event, or three if it waits', async () => {
+  it('adds one request to an event, or two if it waits behind a known schedule', async () => {
     const backlog = await limitedTo(5);
     await deliver(backlog, 20);
 
     await backlog.runUntil(10);
 
-    expect(backlog.stage.calls).toHaveLength(20 * 2 + 5 * 1 + 15 * 3);
+    expect(backlog.stage.calls).toHaveLength(20 * 2 + 5 * 1 + 15 * 2 + 1);
   });
 
   it.each([0.5, 2, 18])(
