@@ -12,6 +12,7 @@ import type { RateBuckets } from '../adapters/dynamodb/rate-buckets.ts';
 import { OncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { RuleLimit } from '../core/handler/rate-limit.ts';
+import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { type Bucket, bucketKey, changeFor, fromUs, toUs } from '../core/queue/rate-bucket.ts';
 import { tenantOf } from '../core/queue/tenant.ts';
@@ -46,10 +47,24 @@ const MAX_ROUNDS = 6;
 /** The number of buckets that an instance remembers. It only saves requests, so the memory can be dropped. */
 const REMEMBERED_BUCKETS = 1000;
 
+/** The fields by which a slot names its limit. The rule is hashed, because a message has little room to grow. */
+const namesOf = ({ perSecond, rule, key }: RuleLimit): Pick<Slot, 'perSecond' | 'rule' | 'hasKey'> => ({
+  perSecond,
+  rule: sha256Hex(JSON.stringify([rule])).slice(0, 16),
+  hasKey: key !== undefined,
+});
+
+/** Whether the slot was reserved under this limit. A slot of release 0.4 names only its rate. */
+function isSlotOf(limit: RuleLimit | undefined, slot: Slot | undefined): boolean {
+  if (limit === undefined || slot?.perSecond !== limit.perSecond) return false;
+  const { rule, hasKey } = namesOf(limit);
+  return slot.rule === undefined || (slot.rule === rule && slot.hasKey === hasKey);
+}
+
 /** When a message must return for its slot, or `undefined` if it has none under the current limit. */
 export function slotDueAt(wait: WaitState, limit: RuleLimit | undefined, now: EpochMs): EpochMs | undefined {
   const { slot } = wait;
-  if (slot === undefined || slot.perSecond !== limit?.perSecond) return undefined;
+  if (slot === undefined || !isSlotOf(limit, slot)) return undefined;
   return epochMs(Math.min(slot.at, plus(now, LONGEST_SLOT_WAIT - slotWaitOf(wait, now))));
 }
 
@@ -81,9 +96,13 @@ export function createAdmit(deps: AdmitDeps): Admit {
         reason,
       }),
     );
+    // Adding or removing `key` leaves an event without a tenant in the same bucket, so it keeps its slot.
+    const kept = wait.slot && { ...wait.slot, hasKey: limit.key !== undefined };
+    if (kept !== undefined && kept.at > startedAt && tenant === wait.tenant && isSlotOf(limit, kept))
+      return { kind: 'reserved', slot: kept, tenant };
     const key = bucketKey(limit, tenant);
     // A hidden message cannot record its slot, so one that has been received before is assumed to have one.
-    const hasSlot = wait.slot?.perSecond === perSecond || (mustHideForSlot(received) && message.receives > 1);
+    const hasSlot = isSlotOf(limit, wait.slot) || (mustHideForSlot(received) && message.receives > 1);
     let seen: Bucket | undefined;
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const now = clock.now();
@@ -94,7 +113,7 @@ export function createAdmit(deps: AdmitDeps): Admit {
       seen = bucket;
       if (!isWritten) continue;
       if (change.kind === 'first-token' || change.kind === 'next-token') return { kind: 'admitted' };
-      const slot = { perSecond, at: fromUs(bucket.lastSlotUs), since: wait.slot?.since ?? startedAt };
+      const slot = { ...namesOf(limit), at: fromUs(bucket.lastSlotUs), since: wait.slot?.since ?? startedAt };
       return { kind: 'reserved', slot, tenant };
     }
     throw new OncehookError('STORE_CONFLICT', "the rate limit's bucket keeps changing", { retryable: true });

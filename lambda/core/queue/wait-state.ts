@@ -48,6 +48,10 @@ export const LONGEST_SLOT_WAIT: DurationMs = days(7);
 export interface Slot {
   /** The rate whose schedule it belongs to. */
   readonly perSecond: number;
+  /** A hash of the rule that declares the limit. Like `hasKey`, it is absent from a slot that release 0.4 sent. */
+  readonly rule?: string | undefined;
+  /** Whether the limit had a `key`. */
+  readonly hasKey?: boolean | undefined;
   readonly at: EpochMs;
   /** When the message was first refused a token, since its last attempt. */
   readonly since: EpochMs;

@@ -32,9 +32,8 @@ async function aHoppingEvent() {
   return h;
 }
 
-it('the previous worker applies an event in mid-hop when it is due', async () => {
-  const h = await aHoppingEvent();
-  const { notBeforeMs } = JSON.parse(h.queues.messages(EVENTS)[0]?.body ?? '');
+/** Runs the previous worker until `endMs`, and returns its attempts. */
+async function workAsPrevious(h: Receiver, endMs: number) {
   const { sources, runs } = createApplication(previous, h.clock.now);
   const work = previous.createWorkFunction(CONFIG, { ...partsOf(h), sources, sqs: h.queues.client });
   async function workAll(): Promise<void> {
@@ -43,10 +42,28 @@ it('the previous worker applies an event in mid-hop when it is due', async () =>
     expect(await work({ Records: [message] }, invocationOf(h))).toEqual({ batchItemFailures: [] });
     h.queues.delete(EVENTS, message.messageId);
   }
+  await workUntil({ ...h, workAll }, EVENTS, endMs);
+  return runs;
+}
 
-  await workUntil({ ...h, workAll }, EVENTS, notBeforeMs);
+it('the previous worker applies an event in mid-hop when it is due', async () => {
+  const h = await aHoppingEvent();
+  const { notBeforeMs } = JSON.parse(h.queues.messages(EVENTS)[0]?.body ?? '');
+
+  const runs = await workAsPrevious(h, notBeforeMs);
 
   expect([runs, h.queues.messages(EVENTS)]).toEqual([[{ id: 'e1', atMs: notBeforeMs }], []]);
+});
+
+it('the previous worker applies an event at its slot', async () => {
+  const h = await aHistory({ sources: createApplication(api, () => 0).sources });
+  for (const id of ['e1', 'e2']) await h.deliver(id, 'paid', { customer: 'cus_1' }, 'paced');
+  await h.workAll();
+  const { slot } = JSON.parse(h.queues.messages(EVENTS)[0]?.body ?? '');
+
+  const runs = await workAsPrevious(h, slot.atMs);
+
+  expect([runs, h.queues.messages(EVENTS)]).toEqual([[{ id: 'e2', atMs: slot.atMs }], []]);
 });
 
 it('the previous CLI lists a failed event', async () => {

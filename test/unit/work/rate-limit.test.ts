@@ -158,6 +158,19 @@ describe('rateLimit', () => {
     expect(times(after)).toEqual(expected);
   });
 
+  it('that a rule gets for itself, with the same rate, applies to the waiting events at their next hop', async () => {
+    const rateLimit = { perSecond: 0.001 };
+    const before = await createBacklog(() => ({ rateLimit }));
+    const after = await createBacklog((handle) => ({ rateLimit, on: { note: { handle, rateLimit } } }));
+    await deliver(before, 3);
+    await before.runUntil(10);
+
+    moveMessages(before, after);
+    await after.runUntil(1010);
+
+    expect(times(after)).toEqual([10, 1010]);
+  });
+
   it('keeps the message, and runs nothing, while DynamoDB is unavailable', async () => {
     const backlog = await limitedTo(1);
     await backlog.deliver('e1');
@@ -220,6 +233,29 @@ describe('the key of rateLimit', () => {
     expect(backlog.runs.map(({ id }) => id)).toEqual(['big0', 'small']);
     expect(groups()).toEqual(Array(2).fill(expect.stringMatching(/^shop#[0-9a-f]{16}$/)));
     expect(JSON.stringify([groups(), await backlog.stage.items('inbox')])).not.toContain('.example');
+  });
+
+  it('that is added applies to the waiting events at their next hop', async () => {
+    const [before, after] = [await limitedTo(0.1), await limitedTo(0.1, ({ body }) => body.shop)];
+    await deliver(before, 40, 'big', { shop: 'big' });
+    await before.deliver('small', { shop: 'small' });
+    await before.runUntil(10);
+
+    moveMessages(before, after);
+    await after.runUntil(10);
+
+    expect(after.timesOf('small')).toEqual([10]);
+  });
+
+  it('that is added leaves the slot of an event for which it returns nothing', async () => {
+    const [before, after] = [await limitedTo(0.001), await limitedTo(0.001, () => undefined)];
+    await deliver(before, 3);
+    await before.runUntil(10);
+
+    moveMessages(before, after);
+    await after.runUntil(2000);
+
+    expect(times(after)).toEqual([1000, 2000]);
   });
 
   it("returns a message to its source's group once it has used its slot", async () => {

@@ -13,7 +13,7 @@ const WAIT: CompleteWaitState = {
   lineage: { id: 'first', since: T0 },
   hop: { sentAt: T0, receives: 2 },
   early: { failedAt: T0, from: T0 },
-  slot: { perSecond: 1, at: T0, since: T0 },
+  slot: { perSecond: 1, rule: 'a-hash', hasKey: false, at: T0, since: T0 },
   tenant: 'a-hash',
   force: true,
   parked: { reason: 'permanent', lastError: { name: 'Permanent', message: 'no such plan' } },
