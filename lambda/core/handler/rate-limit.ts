@@ -8,7 +8,7 @@ export interface RateLimit<Body = unknown> {
   /**
    * Returns the event's tenant, such as a shop or an account. Each tenant then has its own limit, and one tenant's
    * backlog does not delay the others. It receives the body before any `schema` is applied. If it throws or returns
-   * nothing, the event uses a shared limit.
+   * nothing, the event uses a shared limit, and the worker logs a warning.
    *
    * @default one limit for all events
    */

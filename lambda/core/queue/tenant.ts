@@ -2,6 +2,7 @@ import type { InboundEvent } from '../event.ts';
 import { summarise } from '../failure.ts';
 import type { RuleLimit } from '../handler/rate-limit.ts';
 import { sha256Hex } from '../inbox/inbox-key.ts';
+import type { Telemetry } from '../ports.ts';
 import { asOriginal } from '../repair.ts';
 
 /**
@@ -29,4 +30,29 @@ export function tenantOf(
     onInvalid(`it threw ${summarise(error).name}`);
   }
   return undefined;
+}
+
+/**
+ * Creates a {@link tenantOf} that logs why an event uses the shared limit. A `key` that returns nothing is logged only
+ * once for each rule, because that is correct for an event without a tenant.
+ */
+export function createFindTenant(telemetry: Pick<Telemetry, 'warn'>) {
+  const logged = new WeakSet<RuleLimit>();
+  return (limit: RuleLimit, event: InboundEvent): string | undefined => {
+    const { source, eventId } = event;
+    let reason: string | undefined;
+    const tenant = tenantOf(limit, event, (problem) => {
+      reason = problem;
+    });
+    if (reason !== undefined) {
+      telemetry.warn('the key of rateLimit failed, so the event uses the shared limit', { source, eventId, reason });
+    } else if (tenant === undefined && limit.key !== undefined && !logged.has(limit)) {
+      logged.add(limit);
+      telemetry.warn(
+        'the key of rateLimit returned nothing, so the event uses the shared limit. If it reads a header, write the name in lowercase',
+        { source, eventId },
+      );
+    }
+    return tenant;
+  };
 }

@@ -290,8 +290,10 @@ describe('the key of rateLimit', () => {
   it.each([
     ['throws', () => JSON.parse('{'), 3],
     ['is async', () => Promise.reject(down()), 3],
-    ['returns nothing', () => undefined, 0],
-  ])('that %s uses a shared limit', async (_, key, warnings) => {
+    ['returns nothing', () => undefined, 1],
+    ['returns an empty string', () => '', 1],
+    ['misspells a header', ({ headers }: { headers: Record<string, string> }) => headers['X-Signature'], 1],
+  ])('that %s uses a shared limit, with a warning', async (_, key, warnings) => {
     const backlog = await limitedTo(1, key as never);
     await deliver(backlog, 2);
 
