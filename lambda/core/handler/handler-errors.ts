@@ -17,16 +17,17 @@ export class Permanent extends Error {
  */
 export class RetryLater extends Error {
   override readonly name = 'RetryLater';
-  /** The delay in seconds. */
+  /** The delay in whole seconds, from 1 to 86,400. */
   readonly seconds: number;
 
-  /** @throws RangeError unless `seconds` is an integer from 1 to 86,400. */
+  /**
+   * @param seconds It is rounded up to whole seconds, and then limited to the range from one second to 24 hours.
+   * @throws RangeError unless `seconds` is a finite number.
+   */
   constructor(seconds: number, reason: string) {
     super(reason);
-    if (!Number.isInteger(seconds) || seconds < 1 || seconds > 86_400) {
-      throw new RangeError(`RetryLater takes whole seconds from 1 to 86400, got ${seconds}`);
-    }
-    this.seconds = seconds;
+    if (!Number.isFinite(seconds)) throw new RangeError(`RetryLater takes a finite number of seconds, got ${seconds}`);
+    this.seconds = Math.min(Math.max(1, Math.ceil(seconds)), 86_400);
   }
 }
 

@@ -39,12 +39,19 @@ describe('an attempt', () => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ lastError: { message: 'm'.repeat(300) } });
   });
 
-  it.each([0, 86_401, 1.5])('cannot construct a RetryLater of %d seconds', (seconds) => {
+  it.each([Number.NaN, Number.POSITIVE_INFINITY])('cannot construct a RetryLater of %d seconds', (seconds) => {
     expect(() => new RetryLater(seconds, 'x')).toThrow(RangeError);
   });
 
-  it.each([1, 86_400])('can construct a RetryLater of %d seconds', (seconds) => {
-    expect(new RetryLater(seconds, 'x').seconds).toBe(seconds);
+  it.each([
+    [1, 1],
+    [86_400, 86_400],
+    [1799.347, 1800],
+    [0, 1],
+    [-2.5, 1],
+    [86_401, 86_400],
+  ])('can construct a RetryLater of %d seconds, which waits for %i', (seconds, expected) => {
+    expect(new RetryLater(seconds, 'x').seconds).toBe(expected);
   });
 
   it("passes the event's fields and the attempt number to the handler", async () => {
