@@ -29,6 +29,7 @@ import {
   afterSlotWait,
   type EarlyRetry,
   earlyRetryAfter,
+  LONGEST_HOP,
   type Slot,
   type WaitState,
   withHop,
@@ -50,9 +51,6 @@ export interface Received {
   readonly message: QueueMessage;
   readonly envelope: QueuedEnvelope;
 }
-
-/** The longest hop. It is the time that a backlog takes to notice a recovery, and it sets the cost of a long wait. */
-const LONGEST_HOP = seconds(300);
 
 /** A hop that returns later than this was held up with others, for example by a pause, so its wait is spread again. */
 const HELD_UP = seconds(60);

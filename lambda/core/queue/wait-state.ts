@@ -9,7 +9,7 @@
  * how it is stored (`envelope-codec.ts`). It must be optional, because earlier releases ignore and drop it.
  */
 import type { FailureSummary, ParkReason } from '../outcome.ts';
-import { between, type DurationMs, days, type EpochMs, milliseconds, plus } from '../time.ts';
+import { between, type DurationMs, days, type EpochMs, milliseconds, plus, seconds } from '../time.ts';
 import type { QueueMessage } from './queue-message.ts';
 
 /** Identifies a message together with all the messages that have replaced it. */
@@ -28,6 +28,9 @@ export interface Hop {
   /** The receive count before this message was sent. */
   readonly receives: number;
 }
+
+/** The longest hop. It is the time that a backlog takes to notice a recovery, and it sets the cost of a long wait. */
+export const LONGEST_HOP: DurationMs = seconds(300);
 
 /** Allows an attempt before `notBefore`; see `work/early-retry.ts`. */
 export interface EarlyRetry {
