@@ -13,7 +13,7 @@ import { checkHistoryCleanup } from './history-cleanup-check.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
 import { checkSignatures } from './signature-check.ts';
-import { checkBodyMismatches, checkConcurrency, checkEventWarnings } from './traffic-checks.ts';
+import { checkBodyMismatches, checkConcurrency, checkEventWarnings, checkHops } from './traffic-checks.ts';
 import { checkWaiting } from './waiting-check.ts';
 
 export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context, 'loadSources'> {
@@ -65,6 +65,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   yield await runCheck('history cleanup', (check) => checkHistoryCleanup(check, deployment, clock.now()), warn);
   yield await runCheck('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
   yield await runCheck('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);
+  yield await runCheck('Lambda request rate', (check) => checkHops(check, deployment), warn);
   yield await runCheck('body mismatches', (check) => checkBodyMismatches(check, deployment, clock.now()), warn);
   yield await runCheck(
     'event warnings',

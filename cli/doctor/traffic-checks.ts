@@ -1,4 +1,5 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
+import { LONGEST_HOP } from '../../lambda/core/queue/wait-state.ts';
 import { days, type EpochMs, plus } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { suggestInResult } from '../base/suggest.ts';
@@ -48,6 +49,28 @@ export async function checkConcurrency(
     warn(
       check,
       `${detail}, so they can throttle incoming webhooks. A slow handler or forwarding route is enough to cause this. Raise the quota, or ${lower}.`,
+    ),
+  ];
+}
+
+/** The share of the account's requests per second that hops may use. Attempts and deliveries need the rest. */
+const MAX_HOP_SHARE = 0.5;
+
+/** Every message of a long backlog invokes the worker once in each hop, however low `workConcurrency` is. */
+export async function checkHops(
+  check: string,
+  deployment: Pick<Deployment, 'isLocal' | 'inspection' | 'queue'>,
+): Promise<readonly Finding[]> {
+  if (deployment.isLocal) return [];
+  const depth = await (await deployment.queue('events')).depth();
+  if (depth === 0) return [];
+  const quota = await (await deployment.inspection()).unreservedConcurrency();
+  const [hops, allowed] = [Math.ceil((depth * 1000) / LONGEST_HOP), (quota ?? Infinity) * REQUESTS_PER_INSTANCE];
+  if (hops <= MAX_HOP_SHARE * allowed) return [];
+  return [
+    warn(
+      check,
+      `about ${depth} messages are in the events queue. While they wait for a rate limit or a retry, they need ${hops} of the ${allowed} invocations a second that the concurrency quota allows, so they can throttle incoming webhooks. Raise the quota, or clear the backlog.`,
     ),
   ];
 }

@@ -131,6 +131,26 @@ describe('doctor', () => {
     expect((await doctor()).of('Lambda concurrency')?.verdict).toBe(verdict);
   });
 
+  it.each([
+    [15_000, []],
+    [15_001, ['51 of the 100 invocations a second']],
+    [30_000, ['100 of the 100 invocations a second']],
+  ])('counts the hops of %i queued messages against a quota of 10, and exits with 0', async (depth, warnings) => {
+    Object.assign(scene.queues.events, { depth: async () => depth });
+    scene.inspection.unreservedConcurrency = async () => 10;
+
+    const { code, not } = await doctor();
+
+    expect(not('ok')).toEqual(
+      warnings.map((text) => ({
+        check: 'Lambda request rate',
+        verdict: 'warn',
+        detail: expect.stringContaining(text),
+      })),
+    );
+    expect(code).toBe(0);
+  });
+
   it('reads the dedup window of a stack that the first release deployed', async () => {
     scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_SECONDS: '1209600' });
 
