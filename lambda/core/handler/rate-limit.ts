@@ -1,4 +1,7 @@
-/** Limits how often attempts start. Events beyond the limit wait in the queue, without using an attempt. */
+/**
+ * Limits how often attempts start. Events beyond the limit wait in the queue, without using an attempt. So do retries:
+ * behind a backlog of many hours, a step can be sent again after the API has forgotten its idempotency key.
+ */
 export interface RateLimit<Body = unknown> {
   /**
    * Attempts per second, which may be a fraction. Up to one second's worth can start at once, so stay a tenth below a
