@@ -66,8 +66,8 @@ console.log(`| --- |${' --- |'.repeat(SIDES.length + 1)}`);
 
 const single = await measureSingleEvents(programs, aws, limitMs);
 for (const [kind, budget] of [
-  ['new', '≤ 1.25'],
-  ['duplicate', '≤ Powertools'],
+  ['new', '≤ 1.20'],
+  ['duplicate', '< Powertools'],
 ] as const) {
   const ofBare = `1 (${single.values[`bare ${kind}`].toFixed(1)} ms)`;
   row(`${kind} event: CPU time`, budget, (name) =>
