@@ -39,7 +39,7 @@ export async function checkHistoryStart(
   if (start - span.inboxCreatedAt <= SAME_DEPLOYMENT) return true;
   const isCovered =
     (from ?? appliedAfter) === undefined
-      ? await followsAnotherRelease(services, release, firstAt)
+      ? await followsAnotherRelease(services, release, firstAt, start)
       : Math.max(from ?? 0, appliedAfter ?? 0) >= start;
   if (!isCovered) {
     terminal.note(
@@ -49,11 +49,15 @@ export async function checkHistoryStart(
   return isCovered;
 }
 
-/** Whether history shows another release applying an event before this release's first. */
+/**
+ * Whether history shows another release applying an event between `start` and this release's first. An earlier
+ * application, which a duplicate or a replay can bring into history, does not show which release ran at `start`.
+ */
 async function followsAnotherRelease(
   services: HistoryServices,
   release: string | undefined,
   firstAt: EpochMs | undefined,
+  start: EpochMs,
 ): Promise<boolean> {
   let own = firstAt ?? Number.POSITIVE_INFINITY;
   let other = Number.POSITIVE_INFINITY;
@@ -66,7 +70,7 @@ async function followsAnotherRelease(
     ]);
     for (const { release: by, at } of applications.flat()) {
       if (by === release) own = Math.min(own, at);
-      else if (by !== undefined) other = Math.min(other, at);
+      else if (by !== undefined && at >= start) other = Math.min(other, at);
     }
     if (Number.isFinite(own) && other < own) return true;
     if (++pages === MAX_PAGES) break;

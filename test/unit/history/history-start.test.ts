@@ -1,3 +1,4 @@
+import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { days, hours, plus, seconds, toIso } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
@@ -104,6 +105,28 @@ describe('the time before history began', () => {
     await h.workAll();
 
     expect((await h.run(REPLAY)).code).toBe(2);
+  });
+
+  it('includes a release whose predecessor shows only through a duplicate of an older event', async () => {
+    const h = await aLedger();
+    async function process(release: string, ...ids: readonly string[]): Promise<void> {
+      h.release(release, { process: 'queued' });
+      await h.pay(...ids);
+      await h.workAll();
+    }
+    await process('good', 'old');
+    await process('bad', 'unrecorded');
+    // History was off until now.
+    for (const { id = { S: '' } } of await h.items())
+      await h.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id } }));
+    h.clock.advance(hours(2));
+    await process('bad', 'old', 'recorded');
+    h.release('fixed', TENFOLD);
+    enableHistoryLate(h);
+
+    const { code, notes } = await h.run(REPAIR);
+
+    expect([code, notes]).toEqual([2, expect.stringContaining(GAP)]);
   });
 
   it("is unknown under an earlier release's policy, and the command continues", async () => {
