@@ -62,7 +62,8 @@ async function followsAnotherRelease(
   let own = firstAt ?? Number.POSITIVE_INFINITY;
   let other = Number.POSITIVE_INFINITY;
   let pages = 0;
-  for await (const { events } of searchHistory(services, { oldestFirst: true })) {
+  // Expired records stay in the index for days. Without `from`, they could fill every page.
+  for await (const { events } of searchHistory(services, { from: start, oldestFirst: true })) {
     // A replay replaces an event's application, so a release that has been replayed shows only in the cleared ones.
     const applications = events.flatMap(({ inbox }) => [
       inbox?.row.application ?? [],

@@ -129,6 +129,21 @@ describe('the time before history began', () => {
     expect([code, notes]).toEqual([2, expect.stringContaining(GAP)]);
   });
 
+  it('is outside a release that followed another, while DynamoDB has not yet deleted 1,000 expired records', async () => {
+    const h = await aLedger();
+    const createdAt = h.clock.now();
+    h.inspection.historySpan = async () => ({ inboxCreatedAt: createdAt, createdAt, days: 30 });
+    for (let n = 0; n < 1000; n += 1) await h.deliver(`expired${n}`, 'unhandled');
+    h.clock.advance(days(31));
+    for (const release of ['good', 'bad']) {
+      h.release(release);
+      await h.pay(release);
+    }
+    h.release('fixed', TENFOLD);
+
+    expect(await h.run(REPAIR)).toMatchObject({ code: 0, printed: ['ledger bad  repair queued'] });
+  });
+
   it("is unknown under an earlier release's policy, and the command continues", async () => {
     const h = await aBadRelease();
     h.inspection.historySpan = () => Promise.reject(new UserError('Access denied: dynamodb:DescribeTable'));
