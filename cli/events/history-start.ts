@@ -43,7 +43,7 @@ export async function checkHistoryStart(
       : Math.max(from ?? 0, appliedAfter ?? 0) >= start;
   if (!isCovered) {
     terminal.note(
-      'Not checked: events from before history began, which the selection may include. If the fault began later, give that time with --from.',
+      'Not checked: events from before history began, which the selection may include. If the fault began later, give that time with --applied-after.',
     );
   }
   return isCovered;

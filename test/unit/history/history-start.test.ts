@@ -144,6 +144,23 @@ describe('the time before history began', () => {
     expect(await h.run(REPAIR)).toMatchObject({ code: 0, printed: ['ledger bad  repair queued'] });
   });
 
+  it('is left out by the suggested option, which keeps an event that was received before the fault began', async () => {
+    const h = await aLedger();
+    h.release('good', { process: 'queued' });
+    await h.pay('waiting');
+    h.clock.advance(seconds(60));
+    const deployedAt = toIso(h.clock.now());
+    h.release('bad', { process: 'queued' });
+    await h.workAll();
+    h.release('fixed', TENFOLD);
+    enableHistoryLate(h);
+    const [, option] = /give that time with (--[\w-]+)/.exec((await h.run(REPAIR)).notes) ?? [];
+
+    const { code, printed } = await h.run(`${REPAIR} ${option} ${deployedAt}`);
+
+    expect([code, printed]).toEqual([0, ['ledger waiting  repair queued']]);
+  });
+
   it("is unknown under an earlier release's policy, and the command continues", async () => {
     const h = await aBadRelease();
     h.inspection.historySpan = () => Promise.reject(new UserError('Access denied: dynamodb:DescribeTable'));
