@@ -38,9 +38,8 @@ export async function checkHistoryStart(
   terminal.note(`History begins at ${toIso(start)}, and ${LACKS}`);
   if (start - span.inboxCreatedAt <= SAME_DEPLOYMENT) return true;
   const isCovered =
-    (from ?? appliedAfter) === undefined
-      ? await followsAnotherRelease(services, release, firstAt, start)
-      : Math.max(from ?? 0, appliedAfter ?? 0) >= start;
+    Math.max(from ?? 0, appliedAfter ?? 0) >= start ||
+    (release !== undefined && (await followsAnotherRelease(services, release, firstAt, start)));
   if (!isCovered) {
     terminal.note(
       'Not checked: events from before history began, which the selection may include. If the fault began later, give that time with --applied-after.',
@@ -55,7 +54,7 @@ export async function checkHistoryStart(
  */
 async function followsAnotherRelease(
   services: HistoryServices,
-  release: string | undefined,
+  release: string,
   firstAt: EpochMs | undefined,
   start: EpochMs,
 ): Promise<boolean> {

@@ -62,12 +62,21 @@ describe('the time before history began', () => {
   });
 
   it.each(['--from', '--applied-after'])('is outside a selection whose %s is not before it', async (flag) => {
-    const h = await aBadRelease();
+    const h = await aLedger();
+    h.release('bad', TENFOLD);
+    await h.pay('first');
     const start = enableHistoryLate(h);
     const earlier = new Date(Date.parse(start) - 1).toISOString();
 
     expect((await h.run(`${REPAIR} ${flag} ${start}`)).code).toBe(0);
     expect((await h.run(`${REPAIR} ${flag} ${earlier}`)).code).toBe(2);
+  });
+
+  it('is outside a release that followed another, even if the period reaches further back', async () => {
+    const h = await aBadRelease();
+    enableHistoryLate(h);
+
+    expect((await h.run(`${REPAIR} --last 30d`)).code).toBe(0);
   });
 
   it('is outside a release that followed another, even if the filters exclude the events of that one', async () => {
