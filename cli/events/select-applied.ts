@@ -17,7 +17,7 @@ import { type EventFilter, searchHistory } from '../records/search-history.ts';
 import type { Skip } from './bulk.ts';
 
 export const NOT_CHECKED: Skip = {
-  why: 'not checked, because the inbox row that recorded the application has expired. To leave out older events, add --from',
+  why: 'not checked, because the inbox row that recorded the application has expired. To leave out older events, add --from with a time before the first affected event was received',
   countsAs: 'not checked',
 };
 
