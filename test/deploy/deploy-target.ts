@@ -72,7 +72,7 @@ export async function startEmulator(): Promise<DeployTarget> {
     npm_config_update_notifier: 'false',
     AWS_CA_BUNDLE: certificateFile,
     NODE_EXTRA_CA_CERTS: certificateFile,
-    NODE_OPTIONS: `${tuning['NODE_OPTIONS'] ?? ''} --import=${join(import.meta.dirname, 'localhost.mjs')}`,
+    NODE_OPTIONS: `--import=${join(import.meta.dirname, 'localhost.mjs')}`,
   };
   const emulator = spawn(
     join(inject('pythonPrograms'), 'python'),

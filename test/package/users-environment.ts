@@ -7,7 +7,7 @@ const TO_THE_REGISTRY = /^(NODE_EXTRA_CA_CERTS|SSL_CERT_(FILE|DIR)|(https?|no)_p
 
 /** The variables that `.ci/run` sets to make programs faster. They change no result. */
 export const tuning: NodeJS.ProcessEnv = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => /^(TMPDIR|NODE_COMPILE_CACHE|NODE_OPTIONS|GOGC)$/.test(name)),
+  Object.entries(process.env).filter(([name]) => ['TMPDIR', 'NODE_COMPILE_CACHE', 'GOGC'].includes(name)),
 );
 
 /** A user's environment, with none of this repository's executables in PATH. */
