@@ -23,6 +23,11 @@ const FAULT_RUNS = ['test/e2e/{proof-run,soak}.test.ts'];
 /** The end-to-end test that `npm test` runs. */
 const SMOKE = ['test/e2e/twins.test.ts'];
 
+const GIT_INSTALL = 'test/package/git-install.test.ts';
+
+/** The timeouts of tests that install packages. */
+const INSTALLING = { testTimeout: 300_000, hookTimeout: 600_000 };
+
 const ON_DYNAMODB = ['test/contract/**/*.test.ts', 'test/races/**/*.test.ts'];
 
 const E2E_SETUP = ['test/support/runtime-setup.ts', 'test/support/dynamodb-local-setup.ts'];
@@ -89,8 +94,7 @@ export default defineConfig({
           name: 'deploy',
           include: ['test/deploy/*.test.ts'],
           globalSetup: ['test/deploy/python.ts'],
-          testTimeout: 300_000,
-          hookTimeout: 600_000,
+          ...INSTALLING,
         },
       },
       {
@@ -100,23 +104,18 @@ export default defineConfig({
       { extends: true, test: { name: 'recipes', include: ['test/official-sdks/recipes/*.test.ts'] } },
       {
         extends: true,
-        test: {
-          name: 'apps',
-          include: ['test/apps/*.test.ts', 'test/apps/frameworks/*.test.ts'],
-          testTimeout: 300_000,
-          hookTimeout: 600_000,
-        },
+        test: { name: 'apps', include: ['test/apps/*.test.ts'], ...INSTALLING },
       },
+      { extends: true, test: { name: 'frameworks', include: ['test/apps/frameworks/*.test.ts'], ...INSTALLING } },
       { extends: true, test: { name: 'postgres', include: ['test/postgres/**/*.test.ts'], testTimeout: 300_000 } },
-      {
-        test: { name: 'libraries', include: ['test/libraries/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 },
-      },
+      { test: { name: 'libraries', include: ['test/libraries/*.test.ts'], ...INSTALLING } },
+      { test: { name: 'git-install', include: [GIT_INSTALL], ...INSTALLING } },
       {
         test: {
           name: 'package',
           include: ['test/package/{,templates/}*.test.ts', 'test/compat/surface.test.ts'],
-          testTimeout: 300_000,
-          hookTimeout: 600_000,
+          exclude: [GIT_INSTALL],
+          ...INSTALLING,
         },
       },
       {

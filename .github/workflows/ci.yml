@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [quick, slow, package, apps, postgres]
+        group: [quick, slow, package, frameworks, postgres, apps]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
