@@ -31,10 +31,12 @@ export interface PauseNote {
  */
 export interface OperatorWorker {
   /**
-   * Reads the worker's configuration. `hasControl` is false if an earlier release deployed the worker, which would then
-   * misinterpret `events retry` and `events park`.
+   * Reads the worker's configuration. `hasControl` is false if its `WORKER_PROTOCOL` is lower than `protocol`, so that
+   * it would misinterpret or ignore the command.
+   *
+   * @param protocol By default 1, which `events retry` and `events park` need.
    */
-  describe(): Promise<{ readonly hasControl: boolean; readonly timeout: DurationMs }>;
+  describe(protocol?: number): Promise<{ readonly hasControl: boolean; readonly timeout: DurationMs }>;
   /** Lambda's current state of the mapping, such as `Enabled` or `Disabling`. */
   state(): Promise<string>;
   /** @returns `false` if Lambda is still applying an earlier change. */
@@ -69,13 +71,13 @@ export function createOperatorWorker(
   }
 
   return {
-    async describe() {
+    async describe(protocol = 1) {
       const { FunctionArn: FunctionName } = known ?? (await readMapping());
       const { Environment, Timeout = 0 } = await ask('GetFunctionConfiguration', () =>
         lambda.send(new GetFunctionConfigurationCommand({ FunctionName })),
       );
-      const protocol = Number(Environment?.Variables?.[WORKER_PROTOCOL.variable] ?? 0);
-      return { hasControl: protocol >= WORKER_PROTOCOL.version, timeout: seconds(Timeout) };
+      const deployed = Number(Environment?.Variables?.[WORKER_PROTOCOL.variable] ?? 0);
+      return { hasControl: deployed >= protocol, timeout: seconds(Timeout) };
     },
     state: async () => (await readMapping()).State ?? '',
     async setEnabled(Enabled) {

@@ -89,6 +89,13 @@ describe('oncehook pause', () => {
     },
   );
 
+  it('works on a stack of release 0.4.0, whose worker protocol is 1', async () => {
+    const stack = await anOutage();
+    stack.mapping.variables = { ONCEHOOK_WORKER_PROTOCOL: '1' };
+
+    expect((await stack.run(PAUSE)).code).toBe(0);
+  });
+
   it.each([
     ['applied if it succeeds', undefined, 'processed'],
     ['parked if it fails', new Error('still down'), 'parked'],
