@@ -163,6 +163,15 @@ export const HISTORY_VARIABLE = 'ONCEHOOK_HISTORY';
 export const readHistoryConfig = ({ [HISTORY_VARIABLE]: text }: Variables): HistoryConfig | undefined =>
   text === undefined ? undefined : JSON.parse(text);
 
+/** The targets of `publish`, by their keys in the `targets` prop: a bus's ARN, or a queue's URL. */
+export type TargetsConfig = Readonly<Record<string, { readonly bus: string } | { readonly queue: string }>>;
+
+/** Holds a {@link TargetsConfig} as JSON. Set on the functions that publish. */
+export const TARGETS_VARIABLE = 'ONCEHOOK_TARGETS';
+
+export const readTargetsConfig = ({ [TARGETS_VARIABLE]: text }: Variables): TargetsConfig =>
+  text === undefined ? {} : JSON.parse(text);
+
 /** When the emulator started, in epoch milliseconds. It sets this only if its inbox does not outlast a restart. */
 export const INBOX_CREATED_VARIABLE = 'ONCEHOOK_LOCAL_INBOX_CREATED_AT';
 

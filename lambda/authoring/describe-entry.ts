@@ -4,9 +4,11 @@ import type { Source, Sources } from './define-sources.ts';
 import { describeTables, type TableDefinitions } from './define-tables.ts';
 import { type Forwarding, forwardingOf } from './forwarding.ts';
 import type { Consumer } from './once-consumer.ts';
+import { targetsOf } from './publishing.ts';
 import { allRulesOf } from './repairs.ts';
 import { longestRetryFor } from './retry-for.ts';
 import { encodeSource } from './source-snapshot.ts';
+import { topicsOf } from './topic-map.ts';
 import { hasTypeAsId } from './type-as-id.ts';
 import { hasWholeSeconds } from './whole-seconds.ts';
 
@@ -51,6 +53,8 @@ export interface SourceDescription {
   readonly usesSql?: boolean;
   /** Present if a rule forwards its events. */
   readonly forwards?: Pick<Forwarding, 'secrets' | 'isLoopback'>;
+  /** The targets that its rules publish to. Absent if there are none. */
+  readonly publishesTo?: readonly string[] | undefined;
   /** The encoded source, from which the CLI works without the application's code. */
   readonly snapshot?: string;
 }
@@ -62,6 +66,8 @@ export interface EntryDescription {
   readonly consumer: boolean;
   /** Whether the consumer commits to PostgreSQL. */
   readonly sqlConsumer?: boolean;
+  /** The targets that the consumer publishes to. Absent if there are none. */
+  readonly consumerPublishesTo?: readonly string[] | undefined;
   /** The longest `retryFor` of any rule and of the consumer. */
   readonly retryFor?: DurationMs | undefined;
   /** From the deprecated `defineTables`. */
@@ -86,6 +92,7 @@ export function describeEntry(exports: Readonly<Record<string, unknown>>): Entry
     sources: describeSources(sources),
     consumer: consumer !== undefined,
     sqlConsumer: isSqlHandler(consumer?.handle),
+    consumerPublishesTo: consumer && targetsOf([consumer.handle, ...(topicsOf(consumer.handle)?.values() ?? [])]),
     retryFor: longestRetryFor(sources, consumer),
     tables: describeTables(tables),
   };
@@ -127,6 +134,7 @@ function describeSource(source: Source): SourceDescription {
         isLoopback: forwardings.some(({ isLoopback }) => isLoopback),
       },
     }),
+    publishesTo: targetsOf([...rules.values()].map(({ handle }) => handle)),
     snapshot: encodeSource(source),
   };
 }

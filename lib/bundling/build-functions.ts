@@ -14,6 +14,7 @@ export function buildFunctions(
   options: BuildOptions = {},
 ): Promise<Built> {
   const { minify, sourceMap = true } = job.bundling;
+  const { targetKinds = [] } = job;
   return runEsbuild(esbuild, job.entry, job.bundling, {
     entryPoints: names.map((name) => join(job.runtime, `${name}.mjs`)),
     // Nothing is written to `outdir`. It makes source paths relative to the app, so asset hashes do not depend on the
@@ -28,6 +29,8 @@ export function buildFunctions(
       __dirname: 'import.meta.dirname',
       __filename: 'import.meta.filename',
       ...(job.omitHistory === true && { ONCEHOOK_OMIT_HISTORY: 'true' }),
+      ...(targetKinds.length === 0 && { ONCEHOOK_OMIT_TARGETS: 'true' }),
+      ...(!targetKinds.includes('bus') && { ONCEHOOK_OMIT_BUS: 'true' }),
     },
     banner: { js: requireBanner(job) },
     plugins: [linkRuntime(job), externalModules(job)],

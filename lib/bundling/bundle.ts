@@ -30,6 +30,7 @@ export function bundleFunctions(options: BundleOptions): BundledFunctions {
     layers,
     target,
     omitHistory: options.omitHistory,
+    targetKinds: options.targetKinds,
   };
   const esbuild = findEsbuild([resolve(entry), import.meta.filename]);
   const child = spawnSync(process.execPath, [resolve(runtime, BUNDLER_FILE), esbuild], {

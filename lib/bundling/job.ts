@@ -16,6 +16,8 @@ export interface BundleJob {
   readonly layers: readonly (string | null)[];
   /** Leaves event history's code out of the functions. */
   readonly omitHistory?: boolean | undefined;
+  /** The kinds of target that `publish` can reach. The clients of the other kinds are left out of the functions. */
+  readonly targetKinds?: readonly ('bus' | 'queue')[] | undefined;
   /**
    * Lambda's CPU architecture as npm names it, or `host` for functions that run on this machine and are never deployed.
    */
