@@ -12,6 +12,7 @@ import type { InboundEvent } from '../../lambda/core/event.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
+import { createOperatorMessages } from './operator-messages.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 import { type SlotWait, slotWaitsOf } from './slot-waits.ts';
 
@@ -165,6 +166,7 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
         return { rows: Items.filter(isRow).map(decodeListed), lastKey: LastEvaluatedKey?.['id']?.S };
       }),
     size,
+    messages: createOperatorMessages(dynamoTable),
     /**
      * Parks a failed row, unless the row has changed since it was read as `seen`. Returns whether the event is now
      * parked by an operator.

@@ -8,7 +8,7 @@ import type { Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { entryHashOf } from '../../core/inbox/inbox-key.ts';
 import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
-import type { RowNotes } from '../../core/inbox/row-notes.ts';
+import type { OperatorAction, RowNotes } from '../../core/inbox/row-notes.ts';
 import { topicsAfter } from '../../core/outbox/message-numbers.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import { type EpochMs, epochMs, toIso } from '../../core/time.ts';
@@ -102,6 +102,14 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
     takeOver: ({ wanted }) => ({ wasRetried: setIf(wanted.isExtra, true) }),
   },
   operatorPark: { read: operatorParkOf },
+  hold: { read: holdOf },
+  isRetryRequested: {
+    read: (row) => (row['status'] === 'failed' && row['retryRequestedBy'] === row['claimToken'] ? true : undefined),
+  },
+  isDiscarded: {
+    read: (row) => (row['status'] === 'parked' && row['discardedBy'] === row['claimToken'] ? true : undefined),
+  },
+  discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time) },
   wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },
   clears: { read: (row) => clearsOf(row['history']) },
 };
@@ -182,6 +190,21 @@ function operatorParkOf(row: Fields): RowNotes['operatorPark'] {
     reason: String(park['reason'] ?? ''),
     isCurrent: row['status'] === 'parked' && park['claimToken'] === row['claimToken'],
   };
+}
+
+export const encodeOperatorPark = ({ at, by, reason }: OperatorAction, claimToken: string): Fields => ({
+  at: toIso(at),
+  by,
+  reason,
+  claimToken,
+});
+
+/** A hold is an operator's park on a row that is not parked yet. */
+function holdOf(row: Fields): RowNotes['hold'] {
+  const park = operatorParkOf(row);
+  if (park === undefined || (row['status'] !== 'failed' && row['status'] !== 'claimed')) return undefined;
+  const { at, by, reason } = park;
+  return Object(row['operatorPark']).claimToken === row['claimToken'] ? { at, by, reason } : undefined;
 }
 
 /** Stores only what the row's `claimToken` and `processedAt` do not say, which may be nothing. */

@@ -10,11 +10,15 @@ import type { EpochMs } from '../time.ts';
 import type { Application } from './application.ts';
 import { hasCapability } from './store-capabilities.ts';
 
-/** The latest `events park` of an event. */
-export interface OperatorPark {
+/** When an operator acted, who it was, and why. */
+export interface OperatorAction {
   readonly at: EpochMs;
   readonly by: string;
   readonly reason: string;
+}
+
+/** The latest `events park` of an event. */
+export interface OperatorPark extends OperatorAction {
   /** Whether the event is still parked by this action. False once an attempt or a replay has followed. */
   readonly isCurrent: boolean;
 }
@@ -48,6 +52,14 @@ export interface RowNotes {
   /** Set if `events retry` has ever claimed the row. */
   readonly wasRetried?: true | undefined;
   readonly operatorPark?: OperatorPark | undefined;
+  /** Set while an operator has parked a message whose dead letter the consumer has yet to send. */
+  readonly hold?: OperatorAction | undefined;
+  /** Set while `events retry --messages` has granted an attempt that has not started. */
+  readonly isRetryRequested?: true | undefined;
+  /** Set while the row is parked by a discard. */
+  readonly isDiscarded?: true | undefined;
+  /** A discard covers the copies of a message that were created at or before this time. */
+  readonly discardedUpTo?: EpochMs | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
   /**

@@ -1,4 +1,5 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
+import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { type ConsumerOptions, type MessageHandler, onceConsumer } from '../../../lambda/authoring/once-consumer.ts';
 import type { MessageName } from '../../../lambda/core/outbox/outbox-row.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
@@ -63,6 +64,7 @@ export async function aConsumer(handle: MessageHandler<never>, setup: Setup = {}
     ended,
     warnings,
     consume,
+    inbox: createOperatorInbox({ client: stage.client, table: TABLES.inbox, isLocal: false }),
     kinds: () => ended.map(({ outcome }) => outcome.kind),
     balance: async () => (await stage.items('accounts')).find(({ accountId }) => accountId === 'acct-1')?.['balance'],
     rows: () => stage.items('inbox'),

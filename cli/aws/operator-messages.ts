@@ -1,0 +1,108 @@
+import { randomUUID } from 'node:crypto';
+import { UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import {
+  buildCreateHeld,
+  buildDiscardMessage,
+  buildHold,
+  buildReleaseHold,
+  buildRequestRetry,
+  type CommittedMessage,
+} from '../../lambda/adapters/dynamodb/build-message-writes.ts';
+import { decodeRow } from '../../lambda/adapters/dynamodb/inbox-item.ts';
+import { itemOf } from '../../lambda/adapters/dynamodb/send-commit.ts';
+import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
+import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
+import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
+import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { type MessageState, messageStateOf } from '../../lambda/core/inbox/message-state.ts';
+import type { OperatorAction } from '../../lambda/core/inbox/row-notes.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
+import { createOperatorTable, type DynamoTable } from './operator-table.ts';
+
+/** The result of an action on a message. */
+export interface MessageChange {
+  /** Whether this call changed the row. */
+  readonly isChanged: boolean;
+  /** The state in which the row was found: the one that was changed, or the one that prevented the change. */
+  readonly found: MessageState;
+}
+
+/** Returns the write for a row, or `undefined` to leave the row as it is. */
+type Plan = (
+  target: { readonly table: string; readonly token: string },
+  row: InboxRow | undefined,
+  state: MessageState,
+) => UpdateItemCommandInput | undefined;
+
+/** How many times a write is tried while the row keeps changing. After that, the message is reported as running. */
+const MAX_ROUNDS = 4;
+
+/**
+ * An operator's actions on the inbox rows of outbox messages. Each reads the row consistently, and decides again if the
+ * row changes before its write. Every method throws a UserError if DynamoDB fails.
+ */
+export function createOperatorMessages(dynamoTable: DynamoTable) {
+  const { client, table } = dynamoTable;
+  const { ask, get } = createOperatorTable(dynamoTable);
+
+  const write = (input: UpdateItemCommandInput, token: string): Promise<boolean> =>
+    ask('UpdateItem', async () => {
+      try {
+        await client.send(new UpdateItemCommand(input));
+        return true;
+      } catch (error) {
+        if (!isConditionFailed(error)) throw error;
+        // If a response is lost, the SDK resends the request, which fails on the row that it has just written.
+        return itemOf(error)?.['claimToken']?.S === token;
+      }
+    });
+
+  async function act(key: string, now: EpochMs, plan: Plan): Promise<MessageChange> {
+    const token = randomUUID();
+    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+      const item = await get(encodeItem({ id: key }), true);
+      const row = item === undefined ? undefined : decodeRow(item);
+      const found = messageStateOf(row, now);
+      const input = plan({ table, token }, row, found);
+      if (input === undefined) return { isChanged: false, found };
+      if (await write(input, token)) return { isChanged: true, found };
+    }
+    return { isChanged: false, found: 'running' };
+  }
+
+  return {
+    /**
+     * Holds a waiting message, so that the consumer parks it when it returns. A message without a row gets one, unless
+     * it is so old that it may have been applied and its row may have expired.
+     */
+    hold: (message: CommittedMessage, action: OperatorAction, window: DedupWindow): Promise<MessageChange> =>
+      act(consumerKey(message.id), action.at, (target, row, state) => {
+        if (row !== undefined) return state === 'waiting' ? buildHold(target, row, action) : undefined;
+        const isTooOld = mayBeForgotten({ receivedAt: message.createdAt }, action.at, window);
+        return isTooOld ? undefined : buildCreateHeld(target, message, action);
+      }),
+    /** Grants a failed message one uncounted attempt, when it next returns. */
+    retry: (key: string, now: EpochMs): Promise<MessageChange> =>
+      act(key, now, (target, row, state) =>
+        row?.status === 'failed' && state === 'waiting' ? buildRequestRetry(target, row) : undefined,
+      ),
+    /** Ends a hold. The message is attempted when it next returns, with all its attempts. */
+    release: (key: string, now: EpochMs): Promise<MessageChange> =>
+      act(key, now, (target, row, state) =>
+        row !== undefined && state === 'held' ? buildReleaseHold(target, row) : undefined,
+      ),
+    /**
+     * Makes the consumer drop every copy of the message that exists now. It creates no row.
+     *
+     * @param createdAt The dead letter's `createdAt`, if there is one.
+     */
+    discard: (key: string, action: OperatorAction, createdAt?: EpochMs): Promise<MessageChange> =>
+      act(key, action.at, (target, row, state) => {
+        if (row === undefined || state === 'running' || state === 'finished') return undefined;
+        // The operator's clock may be slow, so the discard also covers every time that AWS has given the message.
+        const known = [createdAt, row.receivedAt, row.failedAt, row.discardedUpTo].map((time) => time ?? 0);
+        return buildDiscardMessage(target, row, action, epochMs(Math.max(action.at, ...known)));
+      }),
+  };
+}

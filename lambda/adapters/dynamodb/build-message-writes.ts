@@ -1,0 +1,134 @@
+/**
+ * Builds the SDK input of each write that an operator makes to the inbox row of an outbox message. An operator has no
+ * copy of a waiting message, so these writes tell the consumer what to do when the message returns.
+ *
+ * Each write is conditional on the token and status that were read, so it cannot overwrite an attempt that has started
+ * or ended since. It also replaces the token, which has two effects:
+ * - A consumer that read the row before the write fails its takeover, and decides again.
+ * - The write's mark names the new token, and counts only while the row has it. An attempt by release 0.4, which does
+ *   not know the mark, therefore voids it.
+ */
+
+import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { encodeItem } from '../../core/encoding/attribute-value.ts';
+import { consumerKey, inboxEventId, OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
+import { type InboxRow, storedType } from '../../core/inbox/inbox-row.ts';
+import type { OperatorAction } from '../../core/inbox/row-notes.ts';
+import { type EpochMs, toIso } from '../../core/time.ts';
+import { attentionOf, SCHEMA_VERSION } from './inbox-item.ts';
+import { encodeOperatorPark } from './row-notes.ts';
+
+/** A message that an event has committed. */
+export interface CommittedMessage {
+  /** The outbox ID. */
+  readonly id: string;
+  readonly topic: string;
+  /** When its event was committed. */
+  readonly createdAt: EpochMs;
+}
+
+/** The table, and the row's new claim token. */
+interface Target {
+  readonly table: string;
+  readonly token: string;
+}
+
+type Attributes = Readonly<Record<string, unknown>>;
+
+/** The attributes of a row that an operator has stopped. The row must not expire, or the message would run again. */
+const stopped = (status: 'failed' | 'parked', key: string, action: OperatorAction, token: string): Attributes => ({
+  status,
+  attention: attentionOf(status, key),
+  operatorPark: encodeOperatorPark(action, token),
+});
+
+const lastErrorParts = ({ lastError, failedAt }: InboxRow, ...names: string[]): string[] =>
+  (lastError ?? failedAt) === undefined ? [] : names.map((name) => `lastError.${name}`);
+
+const whenStopped = (row: InboxRow): string[] => [
+  'leaseUntilMs',
+  'expiresAt',
+  ...lastErrorParts(row, 'nextAttemptAt', 'retryUntil'),
+];
+
+/** Holds a message. Its row is `failed` until the consumer has sent the dead letter. */
+export const buildHold = (target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput =>
+  change(target, row, stopped('failed', row.key, action, target.token), whenStopped(row));
+
+/** Creates a held row for a message that has had no attempt. The condition protects the row of a first attempt. */
+export function buildCreateHeld(
+  target: Target,
+  { id, topic, createdAt }: CommittedMessage,
+  action: OperatorAction,
+): UpdateItemCommandInput {
+  const key = consumerKey(id);
+  const attributes = {
+    v: SCHEMA_VERSION,
+    source: OUTBOX_SOURCE,
+    eventId: inboxEventId(id),
+    type: storedType(topic),
+    receivedAt: toIso(createdAt),
+    // The first claim stores the hash.
+    bodyHash: '',
+    attempts: 0,
+    failures: 0,
+    ...stopped('failed', key, action, target.token),
+  };
+  return { ...update(target, key, attributes, []), ConditionExpression: 'attribute_not_exists(id)' };
+}
+
+/** Grants one uncounted attempt. */
+export const buildRequestRetry = (target: Target, row: InboxRow): UpdateItemCommandInput =>
+  change(target, row, { retryRequestedBy: target.token }, []);
+
+/** Ends a hold, and restarts the attempts and the retry period as a redrive does. */
+export const buildReleaseHold = (target: Target, row: InboxRow): UpdateItemCommandInput =>
+  change(target, row, { status: 'failed', attempts: 0, failures: 0 }, [
+    ...whenStopped(row),
+    ...lastErrorParts(row, 'failingSince'),
+  ]);
+
+/** Discards every copy of a message that was created at or before `upTo`. */
+export const buildDiscardMessage = (
+  target: Target,
+  row: InboxRow,
+  action: OperatorAction,
+  upTo: EpochMs,
+): UpdateItemCommandInput =>
+  change(
+    target,
+    row,
+    { ...stopped('parked', row.key, action, target.token), discardedBy: target.token, discardedUpToMs: upTo },
+    whenStopped(row),
+  );
+
+function change(target: Target, row: InboxRow, sets: Attributes, removes: readonly string[]): UpdateItemCommandInput {
+  const input = update(target, row.key, sets, removes);
+  return {
+    ...input,
+    ConditionExpression: 'claimToken = :old AND #status = :seen',
+    ExpressionAttributeNames: { ...input.ExpressionAttributeNames, '#status': 'status' },
+    ExpressionAttributeValues: {
+      ...input.ExpressionAttributeValues,
+      ...encodeItem({ ':old': row.claimToken, ':seen': row.status }),
+    },
+  };
+}
+
+function update(
+  { table, token }: Target,
+  key: string,
+  sets: Attributes,
+  removes: readonly string[],
+): UpdateItemCommandInput {
+  const attributes = Object.entries({ ...sets, claimToken: token });
+  const set = `SET ${attributes.map(([name]) => `#${name} = :${name}`).join(', ')}`;
+  return {
+    TableName: table,
+    Key: encodeItem({ id: key }),
+    UpdateExpression: removes.length === 0 ? set : `${set} REMOVE ${removes.join(', ')}`,
+    ExpressionAttributeNames: Object.fromEntries(attributes.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: encodeItem(Object.fromEntries(attributes.map(([name, value]) => [`:${name}`, value]))),
+    ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
+  };
+}

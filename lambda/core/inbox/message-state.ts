@@ -1,0 +1,22 @@
+import type { EpochMs } from '../time.ts';
+import { type InboxRow, isFinished } from './inbox-row.ts';
+
+/**
+ * What an outbox message's inbox row means for an operator:
+ * - `no-row`: it has had no attempt, or its row has expired.
+ * - `waiting`: its last attempt failed or crashed, or its row was cleared.
+ * - `running`: an attempt has a live claim.
+ * - `held`: an operator has parked it, and its dead letter is sent when it next returns.
+ * - `parked`: its dead letter has been sent.
+ * - `discarded`: the consumer drops it.
+ * - `finished`: it has been applied.
+ */
+export type MessageState = 'no-row' | 'waiting' | 'running' | 'held' | 'parked' | 'discarded' | 'finished';
+
+export function messageStateOf(row: InboxRow | undefined, now: EpochMs): MessageState {
+  if (row === undefined) return 'no-row';
+  if (isFinished(row)) return 'finished';
+  if (row.status === 'parked') return row.isDiscarded === true ? 'discarded' : 'parked';
+  if (row.status === 'claimed' && (row.leaseUntil ?? 0) > now) return 'running';
+  return row.hold === undefined ? 'waiting' : 'held';
+}

@@ -1,0 +1,88 @@
+import { describe, expect, it } from 'vitest';
+import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
+import { messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
+import { days, plus } from '../../../lambda/core/time.ts';
+import { T0 } from '../../support/manual-clock.ts';
+import { aConsumer, addAmount, ID } from './a-consumer.ts';
+
+const KEY = consumerKey(ID);
+const MESSAGE = { id: ID, topic: 'receipt.requested', createdAt: T0 };
+const ACTION = { at: T0, by: 'ada', reason: 'wrong amount' };
+const WINDOW = days(30);
+
+async function aFailedMessage() {
+  const c = await aConsumer(() => Promise.reject(new Error('boom')));
+  c.put();
+  await c.round();
+  return { ...c, ...c.inbox.messages, row: async () => (await c.inbox.read(KEY))?.row };
+}
+
+describe("an operator's write to a message's row", () => {
+  it('holds a failed message once, and keeps its error', async () => {
+    const { hold, row } = await aFailedMessage();
+
+    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'waiting' });
+    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: false, found: 'held' });
+
+    expect(await row()).toMatchObject({
+      status: 'failed',
+      hold: ACTION,
+      lastError: { message: 'boom' },
+      nextAttemptAt: undefined,
+    });
+  });
+
+  it('creates a held row for a message without an attempt, unless its row may have expired', async () => {
+    const { inbox } = await aConsumer(addAmount);
+
+    const late = await inbox.messages.hold(MESSAGE, { ...ACTION, at: plus(T0, WINDOW) }, WINDOW);
+    const early = await inbox.messages.hold(MESSAGE, ACTION, WINDOW);
+
+    expect([late, early]).toEqual([
+      { isChanged: false, found: 'no-row' },
+      { isChanged: true, found: 'no-row' },
+    ]);
+    expect((await inbox.read(KEY))?.row).toMatchObject({ status: 'failed', attempts: 0, hold: ACTION });
+    expect(await inbox.attentionKeys('failed', 10)).toEqual([KEY]);
+  });
+
+  it('refuses to retry a held message, and restarts its attempts when the hold is released', async () => {
+    const { hold, retry, release, row } = await aFailedMessage();
+    await hold(MESSAGE, ACTION, WINDOW);
+
+    expect(await retry(KEY, T0)).toEqual({ isChanged: false, found: 'held' });
+    expect(await release(KEY, T0)).toEqual({ isChanged: true, found: 'held' });
+
+    expect(await row()).toMatchObject({ status: 'failed', hold: undefined, attempts: 0, failures: 0 });
+  });
+
+  it('voids a requested retry with a hold', async () => {
+    const { hold, retry, row } = await aFailedMessage();
+
+    await retry(KEY, T0);
+    expect(await row()).toMatchObject({ isRetryRequested: true });
+    await hold(MESSAGE, ACTION, WINDOW);
+
+    expect(await row()).toMatchObject({ isRetryRequested: undefined });
+  });
+
+  it("discards the copies that the row knows, even if the operator's clock is slow", async () => {
+    const { discard, row } = await aFailedMessage();
+
+    await discard(KEY, { ...ACTION, at: plus(T0, -60_000) });
+
+    expect(messageStateOf(await row(), T0)).toBe('discarded');
+    expect(await row()).toMatchObject({ discardedUpTo: T0 });
+  });
+
+  it('leaves a finished message alone, and discards nothing without a row', async () => {
+    const { inbox, put, round } = await aConsumer(addAmount);
+    expect(await inbox.messages.discard(KEY, ACTION)).toEqual({ isChanged: false, found: 'no-row' });
+    put();
+    await round();
+
+    const finished = { isChanged: false, found: 'finished' };
+    expect(await inbox.messages.hold(MESSAGE, ACTION, WINDOW)).toEqual(finished);
+    expect(await inbox.messages.discard(KEY, ACTION)).toEqual(finished);
+  });
+});
