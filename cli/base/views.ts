@@ -141,6 +141,8 @@ export interface EventRow extends EventKey {
   readonly messages?: readonly EventMessage[] | undefined;
   /** Set for a repair: its name, and the source of the event that it corrects. */
   readonly repair?: { readonly name: string; readonly source: string } | undefined;
+  /** For a repair in history: when it was queued. Its `receivedAt` is that of the event. */
+  readonly queuedAt?: string | undefined;
 }
 
 export interface EventPage {

@@ -1,7 +1,7 @@
 /** Selects, previews and acts on many events, and prints a line for each. */
 import { epochMs } from '../../lambda/core/time.ts';
 import { printable } from '../base/printable.ts';
-import { type KnownEvent, splitKey, summaryOf } from '../records/event-summary.ts';
+import { type KnownEvent, ownTimeOf, splitKey, summaryOf } from '../records/event-summary.ts';
 import { asJsonLine, countOf, nameOf, summaryAsLine } from '../records/report.ts';
 import type { EventFilter } from '../records/search-history.ts';
 import { inTurn, PREVIEWED, preview, runBulk } from '../toolkit/bulk.ts';
@@ -39,7 +39,7 @@ export function selectionOf<Event extends KnownEvent>(
   let isPreview = true;
   return async function* () {
     for await (const candidate of select(isPreview ? filter : { ...filter, to })) {
-      to = epochMs(Math.max(to, candidate.event.record?.receivedAt ?? 0));
+      to = epochMs(Math.min(Math.max(to, ownTimeOf(candidate.event)), filter.to ?? Number.POSITIVE_INFINITY));
       yield candidate;
     }
     isPreview = false;

@@ -21,6 +21,7 @@ import {
   requireEventOfAnySource,
   requireStored,
 } from '../records/show-event.ts';
+import { newestFirst } from '../records/shown-time.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { writeBody } from '../toolkit/write-body.ts';
@@ -40,7 +41,8 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   do {
     const page = await listEvents(services, { ...filter, cursor, limit: options.limit - listed });
     if (listed === 0 && page.events.length > 0 && options.json !== true) terminal.print(EVENTS_HEADER);
-    for (const event of page.events) terminal.print(options.json === true ? asJsonLine(event) : summaryAsLine(event));
+    const lines = options.json === true ? page.events.map(asJsonLine) : newestFirst(page.events).map(summaryAsLine);
+    for (const line of lines) terminal.print(line);
     listed += page.events.length;
     cursor = page.cursor;
   } while (cursor !== undefined && listed < options.limit);

@@ -93,7 +93,11 @@ export function createQueueRepair(
     const body = await history.toMessage(envelope);
     await register();
     // This creates the record, and leaves an existing one as it is.
-    const first = { ...newRecord(repairKey(name, inbox.row), record, record.days), tags: record.tags };
+    const first = {
+      ...newRecord(repairKey(name, inbox.row), record, record.days),
+      tags: record.tags,
+      queuedAt: clock.now(),
+    };
     await markQueued(history, first, clock.now());
     await (await deployment.queue('events')).send({ body, attributes: {}, fifo: undefined, tenant: envelope.source });
     return { key, ok: true, message: 'repair queued' };

@@ -28,7 +28,8 @@ export async function findMatching(services: HistoryServices, filter: EventFilte
   const repairSources = (await repairSourcesOf(services)).filter((each) => originalSource(each) === filter.source);
   const found: KnownEvent[] = [];
   for (const source of [...repairSources, filter.source])
-    for await (const page of searchHistory(services, { ...filter, source })) found.push(...page.events);
+    for await (const page of searchHistory(services, { ...filter, source, isByReceipt: true }))
+      found.push(...page.events);
   return found;
 }
 

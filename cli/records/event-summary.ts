@@ -5,8 +5,8 @@ import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
-import { originalSource, repairNameOf } from '../../lambda/core/repair.ts';
-import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
+import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
+import { type EpochMs, type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import type { EventMessage, TimelineEntry } from '../base/views.ts';
 import { type Supersession, supersessionsOf } from './sequence-report.ts';
 import { type OperatorAction, timelineOf } from './timeline.ts';
@@ -44,6 +44,8 @@ export interface EventSummary {
   readonly messages?: readonly EventMessage[] | undefined;
   /** Set for a repair: its name, and the source of the event that it corrects. */
   readonly repair?: { readonly name: string; readonly source: string } | undefined;
+  /** For a repair in history: when it was queued. Its `receivedAt` is that of the event. */
+  readonly queuedAt?: string | undefined;
 }
 
 export interface EventDetail extends EventSummary {
@@ -109,6 +111,16 @@ export function statusOf({ record, inbox }: KnownEvent): EventStatus {
 const isRedriven = ({ redrivenAt = epochMs(0) }: HistoryRecord, inbox: InboxRecord | undefined): boolean =>
   inbox?.row.status === 'parked' && redrivenAt >= (inbox.row.failedAt ?? 0);
 
+/** When a repair was queued. Release 0.4.0 recorded only the last time that an operator queued it. */
+const queuedAtOf = ({ record }: KnownEvent): EpochMs | undefined =>
+  record !== undefined && isRepairSource(splitKey(record.key).source)
+    ? (record.queuedAt ?? record.redrivenAt)
+    : undefined;
+
+/** When an event was received, or a repair was queued. */
+export const ownTimeOf = (event: KnownEvent): EpochMs =>
+  queuedAtOf(event) ?? (event.record === undefined ? event.inbox.row : event.record).receivedAt;
+
 export function summaryOf(event: KnownEvent): EventSummary {
   const { record, inbox } = event;
   const { key, receivedAt } = record === undefined ? inbox.row : record;
@@ -117,6 +129,7 @@ export function summaryOf(event: KnownEvent): EventSummary {
   const stored = record?.bodyHash === undefined ? 'none' : 'stored';
   const { source, eventId } = splitKey(key);
   const name = repairNameOf(source);
+  const queuedAt = queuedAtOf(event);
   return {
     key,
     source,
@@ -130,6 +143,7 @@ export function summaryOf(event: KnownEvent): EventSummary {
     parkReason: status === 'parked' ? (record?.parkReason ?? null) : null,
     payload: isErased ? 'erased' : stored,
     repair: name === undefined ? undefined : { name, source: originalSource(source) },
+    queuedAt: queuedAt === undefined ? undefined : toIso(queuedAt),
     release: status === 'processed' ? inbox?.row.application?.release : undefined,
     messages: inbox?.row.topics?.map((topic, n) => ({ id: outboxId(inbox.row.key, n + 1), topic, status: 'emitted' })),
   };

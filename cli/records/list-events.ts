@@ -5,6 +5,7 @@ import { type EventSummary, summaryOf } from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
 import { withConsumerStatus } from './messages.ts';
 import { type EventFilter, matches, searchHistory, searchLegacy } from './search-history.ts';
+import { newestFirst } from './shown-time.ts';
 
 export interface EventQuery extends EventFilter {
   /** From the previous page of the same query. */
@@ -97,6 +98,3 @@ const isEvent = ({ row }: InboxRecord): boolean => !isOwnSource(row.source) && r
 
 const eventRows = (rows: readonly ListedRow[]): readonly InboxRecord[] =>
   rows.flatMap((listed) => (listed.kind === 'row' && isEvent(listed.record) ? [listed.record] : []));
-
-const newestFirst = (events: readonly EventSummary[]): readonly EventSummary[] =>
-  events.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt));

@@ -9,6 +9,7 @@ import type { InspectedEvent } from './inspect-event.ts';
 import { userFrames } from './row-report.ts';
 import { describeSupersession, earlierRequestNotes } from './sequence-report.ts';
 import { describeError, isWaiting, shownStatus } from './shown-status.ts';
+import { shownTime } from './shown-time.ts';
 
 export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
 
@@ -22,12 +23,12 @@ export const nameOf = ({ source, eventId }: Pick<EventSummary, 'source' | 'event
   printable(`${source} ${shellWord(eventId)}`);
 
 export function summaryAsLine(event: EventSummary): string {
-  const { receivedAt, type, tags, lastError, parkReason, release, messages = [] } = event;
+  const { type, repair, tags, lastError, parkReason, release, messages = [] } = event;
   const why = lastError === null ? parkReason : describeError(lastError);
   const columns = [
     shownStatus(event).padEnd(10),
-    receivedAt,
-    `${nameOf(event)} (${type})`,
+    shownTime(event),
+    `${nameOf(event)} (${repair === undefined ? '' : 'repair of '}${type})`,
     tags.length === 0 ? null : `[${tags.join(', ')}]`,
     release === undefined ? null : `release ${release}`,
     why,
@@ -71,6 +72,7 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
     ...(event.messages ?? []).flatMap(messageAsLines),
     ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),
     ['repair of', event.repair === undefined ? null : nameOf({ ...event, source: event.repair.source })],
+    ['queued', event.queuedAt ?? null],
     ['type', event.type],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
     ['result', event.result === null ? null : stringifyJson(event.result)],

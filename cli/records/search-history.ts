@@ -11,6 +11,7 @@ import {
 import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
@@ -18,7 +19,14 @@ import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
 import type { IndexEntry } from '../aws/operator-history.ts';
 import { printable } from '../base/printable.ts';
 import type { HistoryServices } from './event-services.ts';
-import { type EventStatus, type KnownEvent, type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
+import {
+  type EventStatus,
+  type KnownEvent,
+  ownTimeOf,
+  type RecordedEvent,
+  splitKey,
+  statusOf,
+} from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
 
 /** An event must match every field that is set. */
@@ -32,6 +40,8 @@ export interface EventFilter extends ApplicationFilter {
   readonly from?: EpochMs | undefined;
   /** Latest receipt, inclusive. */
   readonly to?: EpochMs | undefined;
+  /** Ignores when a repair was queued. Otherwise, if `source` is a repair's, either of its times can match the period. */
+  readonly isByReceipt?: true;
   /** Called for each event that a search reads, whether or not it matches. */
   readonly onRead?: (event: KnownEvent) => void;
 }
@@ -103,21 +113,25 @@ export function matches(event: KnownEvent, filter: EventFilter): boolean {
   const { record, inbox } = event;
   const { key, receivedAt } = record === undefined ? inbox.row : record;
   const types = record === undefined ? [inbox.row.type] : record.types;
+  const isInPeriod = (at: EpochMs): boolean => at >= (from ?? at) && at <= (to ?? at);
   return (
     (source === undefined || key.startsWith(inboxKey(source, ''))) &&
     (type === undefined || types.some((each) => matchesType(type, each))) &&
     (status === undefined || statusOf(event) === status) &&
     (tag === undefined || record?.tags.includes(tag) === true) &&
     matchesApplication(inbox?.row.application, filter) &&
-    receivedAt >= (from ?? receivedAt) &&
-    receivedAt <= (to ?? receivedAt)
+    (isInPeriod(receivedAt) || (usesOwnTime(filter) && isInPeriod(ownTimeOf(event))))
   );
 }
+
+const usesOwnTime = ({ source = '', isByReceipt }: EventFilter): boolean =>
+  isRepairSource(source) && isByReceipt !== true;
 
 /** Reads the next `count` entries of every partition that can hold a match. */
 async function readIndex({ history }: HistoryServices, search: HistorySearch, count: number): Promise<IndexEntry[]> {
   const { cursor, oldestFirst = false } = search;
-  const from = search.from === undefined ? undefined : positionAt(Math.max(0, search.from));
+  // A repair is indexed at its event's receipt, which can be any time before its own.
+  const from = search.from === undefined || usesOwnTime(search) ? undefined : positionAt(Math.max(0, search.from));
   const to = search.to === undefined ? undefined : positionAt(search.to + 1);
   const range = oldestFirst ? { from: cursor ?? from, to } : { from, to: cursor ?? to, newestFirst: true };
   // The range includes the cursor's own entry.

@@ -39,6 +39,8 @@ export interface HistoryRecord {
   readonly revision: number;
   readonly types: readonly [string, ...string[]];
   readonly receivedAt: EpochMs;
+  /** For a repair: when it was first queued. Its `receivedAt`, and so its position in the indexes, is the event's. */
+  readonly queuedAt?: EpochMs | undefined;
   readonly itemIndex?: number | 'all' | undefined;
   readonly state: HistoryState;
   /** Time of the change that set `state`. Earlier changes that arrive late do not override it. */

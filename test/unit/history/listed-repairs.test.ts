@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { days, hours, toIso } from '../../../lambda/core/time.ts';
+import type { Handler } from '../../../lambda/oncehook.ts';
+import { aBadRelease } from './a-bad-release.ts';
+
+const REPAIRS = 'repair:tenfold:ledger';
+
+/** Two events were repaired a day after they arrived. */
+async function aLateRepair(paid: Handler = async () => {}) {
+  const h = await aBadRelease({ repairs: { tenfold: { paid } } });
+  const lastReceivedAt = toIso(h.clock.now());
+  h.clock.advance(days(1));
+  const queuedAt = toIso(h.clock.now());
+  await h.run('events repair tenfold --release bad --yes');
+  const lastQueuedAt = toIso(h.clock.now());
+  await h.workAll();
+  return { ...h, lastReceivedAt, queuedAt, lastQueuedAt };
+}
+
+describe("a repair's own time", () => {
+  it("is a field beside the event's time, and selects the repairs that just ran", async () => {
+    const h = await aLateRepair();
+    const events = await h.json('events list --source ledger --release bad');
+
+    expect(await h.json(`events list --source ${REPAIRS} --last 5m`)).toMatchObject(
+      events.map(({ eventId, receivedAt }, n) => ({ eventId, receivedAt, queuedAt: [h.lastQueuedAt, h.queuedAt][n] })),
+    );
+    expect(events.map((event) => 'queuedAt' in event)).toEqual([false, false]);
+    h.clock.advance(hours(1));
+    expect(await h.json(`events list --source ${REPAIRS} --last 5m`)).toEqual([]);
+  });
+
+  it('does not stop the period of the events from selecting their repairs, as in release 0.4.0', async () => {
+    const h = await aLateRepair();
+
+    expect(await h.json(`events list --source ${REPAIRS} --to ${h.lastReceivedAt}`)).toHaveLength(2);
+  });
+
+  it("is shown and sorted by in a customer's list, where the repair is marked", async () => {
+    const h = await aLateRepair();
+
+    const { printed } = await h.run('events list --tag cus_7');
+
+    expect(printed.slice(1, 4)).toEqual([
+      expect.stringContaining(`${h.lastQueuedAt}  ${REPAIRS} b2 (repair of paid)`),
+      expect.stringContaining(`${h.queuedAt}  ${REPAIRS} b1 (repair of paid)`),
+      expect.stringContaining(`${h.lastReceivedAt}  ledger after (paid)`),
+    ]);
+    expect((await h.run(`events show ${REPAIRS} b1`)).printed).toContain(`  queued      ${h.queuedAt}`);
+  });
+
+  it('selects the repairs that a command changes, and stays when they are redriven', async () => {
+    const h = await aLateRepair(() => Promise.reject(new Error('down')));
+
+    const { printed } = await h.run(`events park --source ${REPAIRS} --last 5m --reason wrong --yes`);
+    h.clock.advance(hours(1));
+    await h.workAll();
+    await h.run('dlq redrive --all --yes');
+
+    expect(printed).toHaveLength(2);
+    expect(await h.json(`events list --source ${REPAIRS}`)).toMatchObject(
+      [h.lastQueuedAt, h.queuedAt].map((queuedAt) => ({ status: 'queued', queuedAt })),
+    );
+  });
+
+  it('is the time of the last queueing for a repair that release 0.4.0 queued', async () => {
+    const h = await aLateRepair();
+    const record = await h.services.history?.read(`${REPAIRS}#b1`);
+    if (record !== undefined) await h.services.history?.save({ ...record, queuedAt: undefined });
+
+    expect(await h.json(`events list --source ${REPAIRS} --last 5m`)).toHaveLength(2);
+  });
+
+  it("does not make an erasure of recent events erase an older event's repair", async () => {
+    const h = await aLateRepair();
+
+    expect((await h.run('events erase --source ledger --last 5m --reason asked --yes')).printed).toEqual([]);
+  });
+});
