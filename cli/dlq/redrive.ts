@@ -9,13 +9,14 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { fairGroupOf } from '../../lambda/core/queue/fair-group.ts';
 import { forRedrive } from '../../lambda/core/queue/wait-state.ts';
-import { isRepairSource } from '../../lambda/core/repair.ts';
+import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -158,7 +159,10 @@ async function sendEvent(
   if (isAmbiguous && options.processAmbiguous !== true) return { kind: 'ambiguous' };
   const isUnconfirmed = reason === 'unconfirmed';
   if (isUnconfirmed && options.processUnconfirmed !== true) return { kind: 'unconfirmed' };
-  const isExpired = reason === 'expired' || (await mayBeUnknownToInbox(deps, envelope, record?.rowKey ?? identity));
+  const isExpired =
+    reason === 'expired' ||
+    (await mayBeUnknownToInbox(deps, envelope, record?.rowKey ?? identity)) ||
+    (options.processExpired === true && (await isRepairOfForgottenEvent(deps, envelope)));
   if (isExpired && options.processExpired !== true) return { kind: 'expired' };
 
   const forced = isExpired || isAmbiguous || isUnconfirmed;
@@ -184,6 +188,10 @@ const mayBeUnknownToInbox = async (
   !isRepairSource(envelope.source) &&
   mayBeForgotten(envelope, clock.now(), window) &&
   (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
+
+/** Whether the worker would park a repair as `expired`. Without the override, that decision is left to the worker. */
+const isRepairOfForgottenEvent = async ({ inbox }: RedriveDeps, { source, eventId }: Envelope): Promise<boolean> =>
+  isRepairSource(source) && (await inbox.read(inboxKey(originalSource(source), eventId))) === undefined;
 
 /** Yields the selected messages up to ten at a time, and stops after an interruption. */
 async function* selectedBatches(

@@ -18,6 +18,9 @@ const REPAIR_SOURCE = /^repair:([^:]+):([^:]+)$/;
 /** Holds the claim token of the corrected application. No request has this header, because header names have no colon. */
 const CORRECTS_HEADER = 'oncehook:corrects';
 
+/** The error name of a repair that is parked as `replaced`. */
+export const APPLICATION_REPLACED = 'ApplicationReplaced';
+
 export const repairSource = (name: string, source: string): string => `repair:${name}:${source}`;
 
 /** The name of the repair that a pseudo-source stands for, or `undefined` for any other source. */

@@ -10,31 +10,37 @@
  * So a repair either commits before the replay's handler starts, or never.
  */
 import { inboxKey } from '../core/inbox/inbox-key.ts';
-import { correctedToken, isRepairSource, originalSource, repairKey } from '../core/repair.ts';
+import { APPLICATION_REPLACED, correctedToken, isRepairSource, originalSource, repairKey } from '../core/repair.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import { retrySoon, type Verdict } from './verdict.ts';
 
 const REPLACED = {
-  name: 'ApplicationReplaced',
+  name: APPLICATION_REPLACED,
   message:
     "the event was cleared or replayed after this repair was queued. Check the event's writes, then discard the repair",
 };
 
+const EXPIRED = {
+  name: 'EventRowExpired',
+  message: "the event's inbox row has expired, so a replay may have replaced the writes that this repair corrects",
+};
+
 /** Returns a verdict if the handler of a repair, or of a replayed event that has repairs, must not run. */
-export async function checkRepair({ deps, rule, claim, invocation }: Attempt): Promise<Verdict | undefined> {
-  const { event } = claim;
+export async function checkRepair({ deps, rule, claim, context, invocation }: Attempt): Promise<Verdict | undefined> {
+  const { event, notes } = claim;
   const read = (key: string) => retryWrite(deps, invocation, () => deps.inbox.read(key));
   if (isRepairSource(event.source)) {
     const row = await read(inboxKey(originalSource(event.source), event.eventId));
-    // The event's row may have expired while the repair waited. Only an earlier attempt can then tell of a replay.
-    const stands =
-      row === undefined
-        ? claim.lastError?.name !== REPLACED.name
-        : row.status === 'processed' && row.claimToken === correctedToken(event);
-    return stands ? undefined : { kind: 'park', reason: 'replaced', error: REPLACED };
+    // Once the event's row has expired, only an earlier attempt can tell of a replay.
+    const isReplaced =
+      row === undefined ? notes.wasReplaced : row.status !== 'processed' || row.claimToken !== correctedToken(event);
+    if (isReplaced === true) return { kind: 'park', reason: 'replaced', error: REPLACED };
+    return row === undefined && context.force !== true
+      ? { kind: 'park', reason: 'expired', error: EXPIRED }
+      : undefined;
   }
-  if (claim.notes.wasCleared !== true) return undefined;
+  if (notes.wasCleared !== true) return undefined;
   for (const name of rule.repairNames ?? []) {
     if ((await read(repairKey(name, event)))?.status === 'claimed')
       return retrySoon('RepairRunning', `the repair ${name} of this event is running`);

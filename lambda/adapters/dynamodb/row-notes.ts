@@ -11,6 +11,7 @@ import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
 import type { OperatorAction, RowNotes } from '../../core/inbox/row-notes.ts';
 import { topicsAfter } from '../../core/outbox/message-numbers.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
+import { APPLICATION_REPLACED } from '../../core/repair.ts';
 import { type EpochMs, epochMs, toIso } from '../../core/time.ts';
 
 const REMOVE = 'remove';
@@ -96,6 +97,12 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
   heldSequence: {
     read: (row) => optional(row, 'heldSequence', text),
     finish: () => ({ heldSequence: REMOVE }),
+  },
+  wasReplaced: {
+    // The park stores only its error. The next release, which overwrites that error, adds the attribute.
+    read: (row) =>
+      row['wasReplaced'] === true || Object(row['lastError']).name === APPLICATION_REPLACED ? true : undefined,
+    release: ({ notes }) => ({ wasReplaced: setIf(notes.wasReplaced, true) }),
   },
   wasRetried: {
     read: (row) => (row['wasRetried'] === true ? true : undefined),

@@ -49,6 +49,8 @@ export interface RowNotes {
   readonly orderWaitUntil?: EpochMs | undefined;
   /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
   readonly heldSequence?: string | undefined;
+  /** Set if this repair has ever been parked as `replaced`; see `process/check-repair.ts`. */
+  readonly wasReplaced?: true | undefined;
   /** Set if `events retry` has ever claimed the row. */
   readonly wasRetried?: true | undefined;
   readonly operatorPark?: OperatorPark | undefined;

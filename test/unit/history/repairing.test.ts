@@ -3,6 +3,7 @@ import { listRepairs } from '../../../cli/records/find-repairs.ts';
 import { requireEvent } from '../../../cli/records/show-event.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
 import { type Handler, hmac, Permanent } from '../../../lambda/oncehook.ts';
+import { sdkError } from '../../support/protocol.ts';
 import { SHOP } from '../receive/a-receiver.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
 import { noise } from './a-history.ts';
@@ -202,7 +203,6 @@ describe('a repair', () => {
     await look();
     const whileParked = await h.run(REPAIR);
     error = undefined;
-    await h.passDays(15);
     await h.run('dlq redrive --all --yes');
     await h.workAll();
     await look();
@@ -212,19 +212,47 @@ describe('a repair', () => {
     expect(await h.balances()).toEqual(CORRECT);
   });
 
-  it('that was parked without its code is redriven after the dedup window', async () => {
+  it.each([
+    [
+      'parks as expired, and runs if the next redrive overrides that',
+      ['', ' --process-expired'],
+      ['expired', 'expired'],
+    ],
+    ['runs if the redrive overrides that', [' --process-expired'], []],
+  ])("whose event's row has expired %s", async (_name, redrives, reasons) => {
     const h = await aBadRelease();
     await h.run(REPAIR);
     h.release('rolled-back');
     await h.workAll();
     expect(h.parked().map(({ parked }) => parked?.reason)).toEqual(['no-handler', 'no-handler']);
-
     h.release('fixed', TENFOLD);
+    await h.passDays(15);
+    const parkedAs: unknown[] = [];
+
+    for (const option of redrives) {
+      await h.run(`dlq redrive --all --yes${option}`);
+      await h.workAll();
+      parkedAs.push(...h.parked().map(({ parked }) => parked?.reason));
+      h.clock.advance(hours(1));
+    }
+
+    expect([parkedAs, await h.balances()]).toEqual([reasons, CORRECT]);
+  });
+
+  it('that was parked with its own error does not correct a replay whose row has expired', async () => {
+    const h = await aBadRelease({ repairs: { tenfold: { paid: () => Promise.reject(new Permanent('no')) } } });
+    await h.run(`${REPAIR} --limit 1`);
+    await h.workAll();
+    h.release('next', TENFOLD);
+    await h.run('events replay b1 --reason again --yes');
+    await h.workAll();
+
     await h.passDays(15);
     await h.run('dlq redrive --all --yes');
     await h.workAll();
 
-    expect(await h.balances()).toEqual(CORRECT);
+    expect(await h.balances()).toMatchObject({ b1: 11 });
+    expect(h.parked()).toMatchObject([{ source: REPAIRS, eventId: 'b1', parked: { reason: 'expired' } }]);
   });
 
   it.each([
@@ -242,7 +270,11 @@ describe('a repair', () => {
     expect(await h.balances()).toEqual({ ...CORRECT, b1 });
   });
 
-  it("stays parked if it is redriven after the replay's inbox row has expired", async () => {
+  it.each([
+    ['', false],
+    [' --process-expired --process-ambiguous --process-unconfirmed', false],
+    [' --process-expired', true],
+  ])("stays parked as replaced after the replay's row has expired: redrive%s, outage: %s", async (options, isDown) => {
     const h = await aBadRelease();
     await h.run(REPAIR);
     await h.run('inbox clear b1 --reason again --yes');
@@ -250,7 +282,16 @@ describe('a repair', () => {
     await h.workAll();
 
     await h.passDays(15);
-    await h.run('dlq redrive --all --yes');
+    await h.run(`dlq redrive --all --yes${options}`);
+    // The outage replaces the last error of the repair's row.
+    h.stage.intercept(({ name, input }) =>
+      isDown && name.startsWith('GetItem') && JSON.stringify(input).includes('"ledger#b1"')
+        ? { before: sdkError('InternalServerError') }
+        : undefined,
+    );
+    await h.workAll();
+    h.stage.intercept(() => undefined);
+    h.clock.advance(hours(2));
     await h.workAll();
 
     expect(await h.balances()).toEqual({ ...CORRECT, b1: 11 });
