@@ -1,19 +1,16 @@
 /** `events repair` and `events replay`, the two ways to correct events that were applied wrongly. */
 
 import { type Command, Option } from 'commander';
-import type { Sources } from '../../lambda/authoring/source.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { changedMeanwhile } from '../inbox/clear.ts';
-import { isStopped } from '../pause/pause.ts';
 import {
   type EventName,
   eventNameOf,
   requireNamedEvent,
   withOptionalEventArguments,
 } from '../records/event-arguments.ts';
-import type { HistoryServices } from '../records/event-services.ts';
 import { detailOf, type RecordedEvent, statusOf } from '../records/event-summary.ts';
 import { listRepairs } from '../records/find-repairs.ts';
 import { isOrdered } from '../records/is-ordered.ts';
@@ -23,28 +20,16 @@ import { requireStored } from '../records/show-event.ts';
 import { type AuditOptions, auditInfoOf, withAuditOptions } from '../toolkit/audit-options.ts';
 import { type AuditInfo, confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { deployedSources, NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { DEFAULT_RATE } from '../toolkit/pace.ts';
-import { type BulkOptions, type BulkPlan, previewAndRun, selectionOf } from './bulk.ts';
-import { explainSelection } from './explain-selection.ts';
-import {
-  type FilterOptions,
-  filterOf,
-  hasFilter,
-  withApplicationOptions,
-  withFilterOptions,
-} from './filter-options.ts';
-import { createQueueRepair, selectRepairable } from './repair.ts';
+import { selectionOf } from './bulk.ts';
+import { hasFilter, withApplicationOptions, withFilterOptions } from './filter-options.ts';
+import { repair } from './repair-command.ts';
 import { checkReplay, replayEvent, replaySelected } from './replay.ts';
-import { requireApplicationFilter } from './select-applied.ts';
+import { type CorrectionOptions, openCorrection, runCorrection } from './run-correction.ts';
 import { selectReplayable } from './select-replayable.ts';
-import { type WatchedFilter, watchFilter } from './watch-filter.ts';
 import { openHistory } from './write-commands.ts';
-
-interface CorrectionOptions extends FilterOptions, BulkOptions {
-  readonly rate: number;
-}
 
 export function addCorrectionCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
   const add = (name: string): Command =>
@@ -90,29 +75,8 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
     );
 }
 
-async function repair(name: string, options: CorrectionOptions, context: Context): Promise<ExitCode> {
-  const opened = await open(options, context);
-  const { services, filter, sources: deployed } = opened;
-  if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
-  const candidates = [...deployed.values()].filter((source) => source.name === (filter.source ?? source.name));
-  const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
-  if (sources.size === 0) {
-    const known = candidates.flatMap((source) =>
-      [...(source.repairs?.keys() ?? [])].map((each) => `${each} (${source.name})`),
-    );
-    const hint =
-      known.length === 0 ? "Add it to the source's `repairs`, and deploy" : `Deployed repairs: ${known.join(', ')}`;
-    throw new UserError(
-      `The repair "${printable(name)}" is not deployed${filter.source === undefined ? '' : ` for ${filter.source}`}. ${hint}.`,
-    );
-  }
-  const selection = selectionOf(filter, (each) => selectRepairable(services, { name, sources }, each));
-  const act = createQueueRepair(services, { name, sources });
-  return run({ verb: 'Repair', selection, act }, { ...opened, sources }, options, context);
-}
-
 async function replayMany(decision: AuditInfo, options: CorrectionOptions, context: Context): Promise<ExitCode> {
-  const opened = await open(options, context);
+  const opened = await openCorrection(options, context);
   const { services, filter, sources } = opened;
   if (filter.release !== undefined && filter.release === (await services.deployment.release())) {
     throw new UserError(
@@ -123,7 +87,7 @@ async function replayMany(decision: AuditInfo, options: CorrectionOptions, conte
   const checks = { sources, isSuperseded: createIsSuperseded(services, context) };
   const selection = selectionOf(filter, (each) => selectReplayable(services, checks, each));
   const act = (event: RecordedEvent) => replaySelected(services, event, decision);
-  return run({ verb: 'Replay', selection, act, consequences: writesRepeat() }, opened, options, context);
+  return runCorrection({ verb: 'Replay', selection, act, consequences: writesRepeat() }, opened, options, context);
 }
 
 const writesRepeat = (): readonly string[] => [
@@ -131,38 +95,6 @@ const writesRepeat = (): readonly string[] => [
   'Steps keep their idempotency keys and messages their IDs, so corrected ones are dropped as duplicates. A route gets a new Idempotency-Key.',
   `A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: ${suggest('events repair --release RELEASE', 'NAME')}`,
 ];
-
-interface Opened extends WatchedFilter {
-  readonly services: HistoryServices;
-  /** The sources that the command covers, unless it has a `--source`. */
-  readonly sources: Sources | undefined;
-}
-
-async function open(options: CorrectionOptions, context: Context): Promise<Opened> {
-  requireApplicationFilter(options, context.clock.now());
-  const services = await openHistory(options, context);
-  const watched = watchFilter(services, await filterOf(options, services));
-  return { ...watched, services, sources: await deployedSources(services.deployment) };
-}
-
-async function run(
-  plan: Pick<BulkPlan<RecordedEvent>, 'selection' | 'act' | 'consequences'> & { readonly verb: 'Repair' | 'Replay' },
-  { services, sources, ...watched }: Opened,
-  options: CorrectionOptions,
-  context: Context,
-): Promise<ExitCode> {
-  const { terminal } = context;
-  const unrecorded = [...(sources?.values() ?? [])].filter(
-    ({ name, history }) => history === false && name === (options.source ?? name),
-  );
-  for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
-  if (isStopped(await (await services.deployment.worker()).state()))
-    terminal.note(`The worker is paused, so the events will run after: ${suggest('resume')}`);
-  const missed = { why: 'No longer selected', isExpected: true } as const;
-  const explanation = explainSelection(plan.verb, services, watched, terminal);
-  const code = await previewAndRun({ ...plan, kind: 'queued', explanation, missed }, options, context);
-  return unrecorded.length === 0 ? code : EXIT.unexpected;
-}
 
 async function replayOne(
   name: EventName,

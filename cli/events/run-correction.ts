@@ -1,0 +1,49 @@
+import type { Sources } from '../../lambda/authoring/source.ts';
+import { suggest } from '../base/suggest.ts';
+import { isStopped } from '../pause/pause.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import type { RecordedEvent } from '../records/event-summary.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { type BulkOptions, type BulkPlan, previewAndRun } from './bulk.ts';
+import { explainSelection } from './explain-selection.ts';
+import { type FilterOptions, filterOf } from './filter-options.ts';
+import { requireApplicationFilter } from './select-applied.ts';
+import { type WatchedFilter, watchFilter } from './watch-filter.ts';
+import { openHistory } from './write-commands.ts';
+
+export interface CorrectionOptions extends FilterOptions, BulkOptions {
+  readonly rate: number;
+}
+
+interface Opened extends WatchedFilter {
+  readonly services: HistoryServices;
+  /** The sources that the command covers, unless it has a `--source`. */
+  readonly sources: Sources | undefined;
+}
+
+export async function openCorrection(options: CorrectionOptions, context: Context): Promise<Opened> {
+  requireApplicationFilter(options, context.clock.now());
+  const services = await openHistory(options, context);
+  const watched = watchFilter(services, await filterOf(options, services));
+  return { ...watched, services, sources: await deployedSources(services.deployment) };
+}
+
+export async function runCorrection(
+  plan: Pick<BulkPlan<RecordedEvent>, 'selection' | 'act' | 'consequences'> & { readonly verb: 'Repair' | 'Replay' },
+  { services, sources, ...watched }: Opened,
+  options: CorrectionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal } = context;
+  const unrecorded = [...(sources?.values() ?? [])].filter(
+    ({ name, history }) => history === false && name === (options.source ?? name),
+  );
+  for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
+  if (isStopped(await (await services.deployment.worker()).state()))
+    terminal.note(`The worker is paused, so the events will run after: ${suggest('resume')}`);
+  const missed = { why: 'No longer selected', isExpected: true } as const;
+  const explanation = explainSelection(plan.verb, services, watched, terminal);
+  const code = await previewAndRun({ ...plan, kind: 'queued', explanation, missed }, options, context);
+  return unrecorded.length === 0 ? code : EXIT.unexpected;
+}
