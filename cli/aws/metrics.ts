@@ -4,7 +4,7 @@ import {
   type GetMetricDataCommandInput,
 } from '@aws-sdk/client-cloudwatch';
 import { type MetricName, SOURCE_DIMENSION } from '../../lambda/contract.ts';
-import type { EpochMs } from '../../lambda/core/time.ts';
+import { type DurationMs, days, type EpochMs, epochMs, hours } from '../../lambda/core/time.ts';
 import { withExplainedErrors } from './explain-error.ts';
 
 export interface MetricQuery {
@@ -99,3 +99,19 @@ const buildQuery = (
     },
   })),
 });
+
+/**
+ * How long CloudWatch keeps five-minute data points. Older ones are hourly.
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_GetMetricData.html
+ */
+const KEPT_BY_FIVE_MINUTES = days(63);
+
+/** Periods up to this length are read at one-minute resolution. */
+const SHORT = hours(3);
+
+/** Starts on a step boundary, so that the first data point is complete. */
+export function periodOf(now: EpochMs, last: DurationMs): MetricPeriod {
+  const stepSeconds = last <= SHORT ? 60 : last < KEPT_BY_FIVE_MINUTES ? 300 : 3600;
+  const step = stepSeconds * 1000;
+  return { from: epochMs(Math.floor((now - last) / step) * step), to: now, stepSeconds };
+}

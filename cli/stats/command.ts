@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
+import { periodOf } from '../aws/metrics.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { countParked, describeParked } from '../dlq/parked-messages.ts';
 import { openEventServices } from '../records/event-services.ts';
@@ -9,7 +10,7 @@ import { readBacklog } from '../records/waiting.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { backlogAsText, SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
-import { periodOf, readStats } from './stats.ts';
+import { readStats } from './stats.ts';
 
 interface StatsOptions extends TargetOptions {
   readonly last: DurationMs;

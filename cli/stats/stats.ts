@@ -1,5 +1,5 @@
 import { METRICS, type MetricName, TOTALS_ONLY } from '../../lambda/contract.ts';
-import { type DurationMs, days, type EpochMs, epochMs, hours, toIso } from '../../lambda/core/time.ts';
+import { toIso } from '../../lambda/core/time.ts';
 import type { MetricPeriod, MetricQuery, Metrics } from '../aws/metrics.ts';
 
 export interface Stat {
@@ -55,19 +55,3 @@ const NAMES: readonly MetricName[] = [
 /** Gauges are sampled, so their sum has no meaning. */
 const isGauge = (name: MetricName): boolean =>
   name.endsWith('Ms') || name === METRICS.outboxStuck || name === METRICS.missing || name === METRICS.reconcileProblems;
-
-/**
- * How long CloudWatch keeps five-minute data points. Older ones are hourly.
- * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_GetMetricData.html
- */
-const KEPT_BY_FIVE_MINUTES = days(63);
-
-/** Periods up to this length are read at one-minute resolution. */
-const SHORT = hours(3);
-
-/** Starts on a step boundary, so that the first data point is complete. */
-export function periodOf(now: EpochMs, last: DurationMs): MetricPeriod {
-  const stepSeconds = last <= SHORT ? 60 : last < KEPT_BY_FIVE_MINUTES ? 300 : 3600;
-  const step = stepSeconds * 1000;
-  return { from: epochMs(Math.floor((now - last) / step) * step), to: now, stepSeconds };
-}
