@@ -1,9 +1,10 @@
 /** Decides whether a repair or replay may have missed events, because they are older than history. */
-import { days, type EpochMs, epochMs, seconds, toIso } from '../../lambda/core/time.ts';
+import { type EpochMs, seconds, toIso } from '../../lambda/core/time.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
+import { findHistoryStart } from './find-history-start.ts';
 
 /** One deployment creates its tables within this time, and receives no event before it has all of them. */
 const SAME_DEPLOYMENT = seconds(300);
@@ -34,7 +35,7 @@ export async function checkHistoryStart(
     terminal.note(`The start of history is unknown, so older events may be missing. History also ${LACKS}`);
     return true;
   }
-  const start = epochMs(Math.max(span.createdAt, span.days === 'forever' ? 0 : services.clock.now() - days(span.days)));
+  const start = await findHistoryStart(services, span);
   terminal.note(`History begins at ${toIso(start)}, and ${LACKS}`);
   if (start - span.inboxCreatedAt <= SAME_DEPLOYMENT) return true;
   const isCovered =

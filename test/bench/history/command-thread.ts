@@ -35,6 +35,7 @@ const deployment = {
   sources: async () => defineSources({ stripe: { provider: stripe(), on, repairs: { tenfold: on } } }),
   release: async () => 'fixed',
   inspection: async () => ({ historySpan: async () => ({ createdAt: 0, inboxCreatedAt: 0, days: 'forever' }) }),
+  metrics: async () => ({ read: async () => [] }),
   sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),
   inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
   history: async () =>

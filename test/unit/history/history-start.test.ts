@@ -1,7 +1,10 @@
-import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
+import { DeleteItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
+import type { Metrics } from '../../../cli/aws/metrics.ts';
+import { withExpiry } from '../../../lambda/core/history/history-record.ts';
 import { days, hours, plus, seconds, toIso } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import { TABLES } from '../../support/config.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
 
 const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
@@ -100,6 +103,21 @@ describe('the time before history began', () => {
     expect((await h.run(REPLAY.replace('bad', 'ba'))).code).toBe(2);
   });
 
+  it('includes a release whose applications were all replayed by 0.4.0, which does not record whose they were', async () => {
+    const h = await aBadRelease();
+    const start = enableHistoryLate(h);
+    await h.run(REPLAY);
+    await h.workAll();
+    for (const S of ['ledger#b1', 'ledger#b2']) {
+      const names = { '#history': 'history', '#release': 'release' };
+      const removal = { UpdateExpression: 'REMOVE #history[0].#release', ExpressionAttributeNames: names };
+      await h.stage.client.send(new UpdateItemCommand({ TableName: TABLES.inbox, Key: { id: { S } }, ...removal }));
+    }
+
+    expect(await h.run(REPLAY)).toMatchObject({ code: 2, printed: [], notes: expect.stringContaining(GAP) });
+    expect(await h.run(`${REPLAY} --applied-after ${start}`)).toMatchObject({ code: 0, printed: [] });
+  });
+
   it("includes the first release that history shows, also after a replay of that release's oldest event", async () => {
     const h = await aLedger();
     h.release('bad');
@@ -177,5 +195,93 @@ describe('the time before history began', () => {
     const { code, notes, printed } = await h.run(REPAIR);
 
     expect([code, printed.length, notes]).toEqual([0, 2, expect.stringContaining('The start of history is unknown')]);
+  });
+});
+
+describe('after history.days was raised from 30 to 90', () => {
+  /** The release `bad` has applied one event, on the day of the stack's creation unless it is `isQuiet`. */
+  async function aRaisedRetention(isQuiet = false) {
+    const h = await aLedger();
+    const createdAt = h.clock.now();
+    h.inspection.historySpan = async () => ({ inboxCreatedAt: createdAt, createdAt, days: 90 });
+    h.release('bad', TENFOLD);
+    const processedAt: number[] = [];
+    const read: Metrics['read'] = async (_queries, source, { from, to }) => [
+      processedAt.filter((at) => source === 'ledger' && at >= from && at < to).map(() => 1),
+    ];
+    Object.assign(h.deployment, { metrics: async () => ({ read }) });
+    async function pay(id: string, kept: number): Promise<string> {
+      await h.pay(id);
+      processedAt.push(h.clock.now());
+      const record = await h.services.history?.read(`ledger#${id}`);
+      if (record !== undefined) await h.services.history?.save(withExpiry({ ...record, days: kept }, h.clock.now()));
+      return toIso(h.clock.now());
+    }
+    if (!isQuiet) await pay('lost', 30);
+    return { ...h, pay, createdAt };
+  }
+
+  it('begins with the retention of the oldest records', async () => {
+    const h = await aRaisedRetention();
+    await h.passDays(35);
+    await h.pay('kept', 30);
+    await h.passDays(5);
+    await h.pay('new', 90);
+    const start = toIso(plus(h.clock.now(), -days(30)));
+
+    const { code, notes } = await h.run(REPAIR);
+
+    expect([code, notes]).toEqual([2, expect.stringContaining(GAP)]);
+    expect(notes).toContain(`History begins at ${start}`);
+  });
+
+  it.each([true, false])(
+    'begins with the first longer record once the others expire (deleted: %s)',
+    async (isDeleted) => {
+      const h = await aRaisedRetention();
+      h.clock.advance(days(5));
+      const start = await h.pay('new', 90);
+      h.clock.advance(days(35));
+      if (isDeleted)
+        await h.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id: { S: 'ledger#lost' } } }));
+
+      const { code, notes } = await h.run(REPAIR);
+
+      expect([code, notes]).toEqual([2, expect.stringContaining(`History begins at ${start}`)]);
+      expect((await h.run(`${REPAIR} --applied-after ${start}`)).code).toBe(0);
+    },
+  );
+
+  it('does not report success if every record has expired', async () => {
+    const h = await aRaisedRetention();
+    await h.passDays(40);
+
+    expect(await h.run(REPAIR)).toMatchObject({ code: 2, notes: expect.stringContaining(GAP) });
+  });
+
+  it.each([30, 90])(
+    'begins with the stack if nothing can have expired, and the oldest record has %i days',
+    async (kept) => {
+      const h = await aRaisedRetention(true);
+      await h.passDays(5);
+      await h.pay('first', kept);
+      await h.passDays(5);
+
+      const { code, notes } = await h.run(REPAIR);
+
+      expect([code, notes]).toEqual([0, expect.stringContaining(`History begins at ${toIso(h.createdAt)}`)]);
+    },
+  );
+
+  it('begins with the oldest record if the metrics cannot be read', async () => {
+    const h = await aRaisedRetention(true);
+    await h.passDays(5);
+    const start = await h.pay('first', 90);
+    Object.assign(h.deployment, { metrics: () => Promise.reject(new UserError('Access denied')) });
+
+    expect(await h.run(REPAIR)).toMatchObject({
+      code: 2,
+      notes: expect.stringContaining(`History begins at ${start}`),
+    });
   });
 });
