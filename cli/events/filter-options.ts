@@ -2,11 +2,13 @@ import { type Command, Option } from 'commander';
 import { type DurationMs, days, plus } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireSourceName } from '../base/known-source.ts';
+import type { Terminal } from '../base/ports.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { EVENT_STATUSES } from '../records/event-summary.ts';
 import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
 import { resolveType } from '../records/resolve-type.ts';
 import type { EventFilter } from '../records/search-history.ts';
+import { TAG_CAVEAT } from '../records/tag-caveat.ts';
 import { parseName, parseText, parseTime, parseType } from '../toolkit/filter-values.ts';
 import { lastOption, type TargetOptions } from '../toolkit/options.ts';
 
@@ -54,7 +56,11 @@ export const hasFilter = ({ source, type, status, tag, last, from, to }: FilterO
   (source ?? type ?? status ?? tag ?? last ?? from ?? to) !== undefined;
 
 /** @throws UserError for an unknown source, a list of tags or types, or a period that ends before it starts. */
-export async function filterOf(options: FilterOptions, services: HistoryServices): Promise<EventFilter> {
+export async function filterOf(
+  options: FilterOptions,
+  services: HistoryServices,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<EventFilter> {
   const { deployment, clock, history } = services;
   const { source, status, last, to, release, appliedAfter, appliedBefore } = options;
   requireSourceName(deployment, source);
@@ -68,5 +74,6 @@ export async function filterOf(options: FilterOptions, services: HistoryServices
   const tag = options.tag === undefined ? undefined : await resolveTag(history, options.tag);
   if (tag !== undefined) await requireOneTag(history, tag);
   const type = await resolveType(services, { ...options, from });
+  if (tag !== undefined) terminal.note(TAG_CAVEAT);
   return { source, type, status, tag, from, to, release, appliedAfter, appliedBefore };
 }

@@ -35,7 +35,7 @@ export interface ListOptions extends FilterOptions {
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services));
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal));
   let listed = 0;
   let cursor: string | undefined;
   do {

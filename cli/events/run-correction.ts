@@ -25,7 +25,7 @@ interface Opened extends WatchedFilter {
 export async function openCorrection(options: CorrectionOptions, context: Context): Promise<Opened> {
   requireApplicationFilter(options, context.clock.now());
   const services = await openHistory(options, context);
-  const watched = watchFilter(services, await filterOf(options, services));
+  const watched = watchFilter(services, await filterOf(options, services, context.terminal));
   return { ...watched, services, sources: await deployedSources(services.deployment) };
 }
 

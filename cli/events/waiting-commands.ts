@@ -51,7 +51,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
       const services = await open('retry', name, options, context);
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note(`The worker is paused, so the attempts will run after: ${suggest('resume')}`);
-      const selected = await select(services, name, options);
+      const selected = await select(services, name, options, context);
       const act = createRetry(services);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
       end(await previewAndRun({ verb: 'Retry', kind: 'queued', ...selected, act, missed }, options, context));
@@ -75,7 +75,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         requireAuditInfo(decision);
         const name = eventNameOf(first, second);
         const services = await open('park', name, options, context);
-        const selected = await select(services, name, options);
+        const selected = await select(services, name, options, context);
         const act = createPark(services, decision);
         // A missed event may have been in the middle of an attempt, and can fail again.
         const missed = { why: NO_LONGER_WAITING };
@@ -100,12 +100,15 @@ async function select(
   services: HistoryServices,
   name: EventName | undefined,
   options: WaitingOptions,
+  { terminal }: Context,
 ): Promise<Pick<BulkPlan<KnownEvent>, 'selection' | 'explainNoMatch'>> {
   if (name !== undefined) {
     const event = await requireNamedEvent(services, name);
     return { selection: () => [candidateOf(event)] };
   }
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services), { status: 'failed' });
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal), {
+    status: 'failed',
+  });
   const selection = selectionOf(filter, async function* (each) {
     for await (const event of selectWaiting(services, each)) yield candidateOf(event);
   });

@@ -27,7 +27,9 @@ export interface EraseOptions extends FilterOptions, AuditOptions {
 export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const services = await openHistory(options, context);
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services), { status: 'ignored' });
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal), {
+    status: 'ignored',
+  });
   const window = await visibleWindow(
     services.deployment,
     terminal,
@@ -104,7 +106,9 @@ async function findFiltered(
   options: FilterOptions,
   { terminal }: Context,
 ): Promise<readonly KnownEvent[]> {
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services), { hidesTags: true });
+  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal), {
+    hidesTags: true,
+  });
   const found = await findMatching(services, filter);
   if (found.length === 0) await explainNoMatch(terminal);
   return found;

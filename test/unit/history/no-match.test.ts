@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { toIso } from '../../../lambda/core/time.ts';
-import { aLedger, TENFOLD } from './a-bad-release.ts';
+import { aBadRelease, aLedger, TENFOLD } from './a-bad-release.ts';
 import { aHistory } from './a-history.ts';
 
 /** One processed, ignored, failed and parked event, and a deployed repair. */
@@ -81,4 +81,26 @@ it.each([
   const h = await aMixedHistory();
 
   expect((await h.run(line)).notes).not.toContain('Nothing matches');
+});
+
+it.each([
+  'events list',
+  'events retry --yes',
+  'events park --reason wrong --yes',
+  'events backfill --yes',
+  'events repair tenfold --release bad --yes',
+  'events replay --release bad --reason again --yes',
+  'events erase --reason asked --yes',
+])('%s says on standard error what a search by tag misses', async (line) => {
+  const h = await aBadRelease();
+  const caveat = 'A search by tag misses events whose payload lacks that value';
+
+  const { code, notes, printed } = await h.run(`${line} --source ledger --tag cus_7 --json`);
+
+  expect([code, notes, printed.join()]).toEqual([
+    0,
+    expect.stringContaining(caveat),
+    expect.not.stringContaining(caveat),
+  ]);
+  expect((await h.run(`${line} --source ledger`)).notes).not.toContain(caveat);
 });
