@@ -67,7 +67,7 @@ export const METRICS = {
   received: 'Received',
   /** Events applied. */
   processed: 'Processed',
-  /** Dedup hits: events that were already finished. */
+  /** Dedup hits: events that were already finished. Repairs are not counted. */
   duplicates: 'Duplicates',
   /** Duplicates that arrived while another attempt held the claim. */
   inProgress: 'InProgress',

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
+import type { Deployment } from '../aws/deployment.ts';
 import { periodOf } from '../aws/metrics.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { countParked, describeParked } from '../dlq/parked-messages.ts';
@@ -41,6 +42,9 @@ Columns:
   Parked      events that are no longer retried
   Rejected    invalid requests, such as a wrong signature
 
+A repair has its own row, and its duplicates are not dedup hits. "Other sources" is the rest of the total,
+such as requests to an unknown source.
+
 CloudWatch metrics can lag by about two minutes. Waiting and parked events and messages are counted now,
 whatever the period. Parked ones are counted for all sources together.
 
@@ -62,6 +66,9 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
   requireSourceName(deployment, options.source);
   const metrics = await deployment.metrics();
   const period = periodOf(clock.now(), options.last);
+  const sources = options.source === undefined && options.json !== true ? await sourcesOf(deployment, context) : [];
+  const bySource = await Promise.all(sources.map((source) => readStats(metrics, period, source, SUMMARY_METRICS)));
+  // Read last, so that a data point which arrives meanwhile cannot make the rows exceed their total.
   const total = await readStats(metrics, period, options.source);
   const waiting = await optional(
     'Waiting events',
@@ -73,12 +80,16 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
     terminal.print(asJsonLine({ ...statsAsJson(total), waiting, parked }));
     return EXIT.done;
   }
-  const sources = options.source === undefined ? deployment.sourceNames : [];
-  const bySource = await Promise.all(sources.map((source) => readStats(metrics, period, source, SUMMARY_METRICS)));
   for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);
   if (waiting !== null) for (const line of ['', ...backlogAsText(waiting, clock.now())]) terminal.print(line);
   if (parked !== null) for (const line of describeParked(parked)) terminal.print(line);
   return EXIT.done;
+}
+
+/** The deployed sources, then those of the repairs that have been run. */
+async function sourcesOf(deployment: Deployment, context: Context): Promise<readonly string[]> {
+  const repairs = await optional('Repairs', context, async () => (await deployment.sequences()).repairSources());
+  return [...deployment.sourceNames, ...(repairs ?? []).toSorted()];
 }
 
 /** @returns `null` if the tables or queues cannot be read. The metrics need fewer permissions, and are still shown. */

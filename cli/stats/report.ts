@@ -1,4 +1,5 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import { plural } from '../base/printable.ts';
 import type { Backlog, SourceBacklog } from '../base/views.ts';
 import { describeLatestError, describeWait } from '../records/waiting.ts';
@@ -53,25 +54,34 @@ export const statsAsJson = ({ source, from, to, stats, duplicateRate }: Stats) =
   metrics: Object.fromEntries(stats.map(({ name, value }) => [name, value ?? null])),
 });
 
-/** One row per source and one for `total`, then the other non-zero metrics, or every metric with `showsAll`. */
+/** Rows that add up to `total`, then the other non-zero metrics, or every metric with `showsAll`. */
 export function statsAsText(total: Stats, bySource: readonly Stats[], showsAll: boolean): readonly string[] {
-  const rows = [...bySource, total].map(({ source = 'All sources', stats }) => [
-    source,
-    ...SUMMARY_METRICS.map((name) => String(metricValue(stats, name))),
-  ]);
-  const share =
-    total.duplicateRate === undefined ? 'no events received' : `${total.duplicateRate.toFixed(1)}% of received`;
+  const isRepair = ({ source = '' }: Stats): boolean => isRepairSource(source);
+  const rowOf = (label: string, count: (name: MetricName) => number) => ({ label, counts: SUMMARY_METRICS.map(count) });
+  const rest = rowOf('Other sources', (name) => Math.max(0, sumOf([total], name) - sumOf(bySource, name)));
+  const rows = [
+    ...bySource.map((each) => rowOf(each.source ?? '', (name) => sumOf([each], name))),
+    ...(bySource.length > 0 && rest.counts.some((count) => count > 0) ? [rest] : []),
+  ].filter(({ label, counts }) => !isRepairSource(label) || counts.some((count) => count > 0));
+  rows.push(rowOf(total.source ?? 'All sources', (name) => sumOf([total], name)));
+  // Release 0.4.0 counts a repair that was queued twice as a duplicate, although no provider sent it.
+  const hits = sumOf([total], METRICS.duplicates) - sumOf([total, ...bySource].filter(isRepair), METRICS.duplicates);
+  const received = sumOf([total], METRICS.received);
+  const share = received === 0 ? 'no events received' : `${((100 * hits) / received).toFixed(1)}% of received`;
   const others = total.stats.filter(
     ({ name, value = 0 }) => showsAll || (value > 0 && !SUMMARY_METRICS.includes(name)),
   );
   return [
-    ...align([['Source', ...SUMMARY_METRICS], ...rows]),
+    ...align([['Source', ...SUMMARY_METRICS], ...rows.map(({ label, counts }) => [label, ...counts.map(String)])]),
     '',
-    `Dedup hits: ${metricValue(total.stats, METRICS.duplicates)} (${share})`,
+    `Dedup hits: ${hits} (${share})`,
     `Period: ${total.from} to ${total.to}`,
     ...(others.length === 0 ? [] : ['', ...explain(others)]),
   ];
 }
+
+const sumOf = (sources: readonly Stats[], name: MetricName): number =>
+  sources.reduce((sum, { stats }) => sum + metricValue(stats, name), 0);
 
 /** One line per source with waiting events, followed by its latest error, then slot waits and waiting messages. */
 export function backlogAsText(backlog: Backlog, now: number): readonly string[] {

@@ -9,6 +9,7 @@ import { cutText } from '../../core/encoding/cut-text.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
 import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause, type Rejection } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
+import { isRepairSource } from '../../core/repair.ts';
 import { errorFields } from './error-fields.ts';
 import { isOutage } from './is-outage.ts';
 import { createLog, type MetricValue } from './log.ts';
@@ -60,7 +61,9 @@ export function createTelemetry(
         [LOG_FIELDS.warnings]: 'warnings' in outcome ? outcome.warnings?.join(' ') : undefined,
         ...errorFields(outcome),
       };
-      const counts = isProbe ? [] : metricsOf(outcome);
+      // A repair that was queued twice is not a dedup hit, because no provider sent it.
+      const isRepeatedRepair = outcome.kind === 'duplicate' && isRepairSource(event.source);
+      const counts = isProbe || isRepeatedRepair ? [] : metricsOf(outcome);
       const values = [...[...received, ...counts].map((name) => counted(name, count)), ...measures];
       if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
         values.push(counted(METRICS.databaseUnavailable));

@@ -124,6 +124,19 @@ describe('the log line of an event', () => {
     expect(countsIn(duplicate)).toEqual(['Received', 'Duplicates']);
   });
 
+  it("does not count a repair's duplicate as a dedup hit", () => {
+    const event = { ...EVENT, source: 'repair:tenfold:shop' };
+
+    createTelemetry('Hooks', 'events-queue').eventEnded(
+      event,
+      { kind: 'duplicate', bodyMismatch: false },
+      milliseconds(1),
+    );
+
+    const line = JSON.parse(written[0] ?? '');
+    expect([line.outcome, line.Duplicates]).toEqual(['duplicate', undefined]);
+  });
+
   it('lists the timings of several attempts that were reported together', () => {
     const telemetry = createTelemetry('Oncehook/test');
     for (const handler of [7, 8].map(milliseconds)) {

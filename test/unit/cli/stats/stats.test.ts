@@ -16,6 +16,18 @@ const run = async (...args: readonly string[]) => {
   return { code, ...operator };
 };
 
+/** @param points The values of each metric, by source or as the `total`. */
+function anOperatorWith(points: Record<string, Record<string, number[]>>) {
+  const metrics: Metrics = {
+    read: async (queries, source = 'total') => queries.map(({ name }) => points[source]?.[name] ?? []),
+    readSeries: async () => [],
+  };
+  const { openDeployment } = scene.operate().context;
+  return scene.operate({
+    openDeployment: async (place) => ({ ...(await openDeployment(place)), metrics: async () => metrics }),
+  });
+}
+
 describe('stats', () => {
   it('prints one row per source first, then explains the other non-zero metrics', async () => {
     const points: Record<string, Record<string, number[]>> = {
@@ -23,14 +35,7 @@ describe('stats', () => {
       github: { Received: [5], Failed: [2] },
       total: { Received: [50], Processed: [33], Duplicates: [12], Failed: [2], OutboxLagMs: [80, 210, 9] },
     };
-    const metrics: Metrics = {
-      read: async (queries, source = 'total') => queries.map(({ name }) => points[source]?.[name] ?? []),
-      readSeries: async () => [],
-    };
-    const { openDeployment } = scene.operate().context;
-    const operator = scene.operate({
-      openDeployment: async (place) => ({ ...(await openDeployment(place)), metrics: async () => metrics }),
-    });
+    const operator = anOperatorWith(points);
 
     expect(await operator.run('stats')).toBe(0);
 
@@ -48,6 +53,30 @@ describe('stats', () => {
       '',
       'No events are waiting.',
     ]);
+  });
+
+  it("adds up after repairs, and does not count a repair's duplicates as dedup hits", async () => {
+    await (await scene.deployment.sequences()).addRepairSources(['repair:tenfold:stripe', 'repair:old:stripe']);
+    const operator = anOperatorWith({
+      stripe: { Received: [1272], Processed: [1269], Duplicates: [3] },
+      'repair:tenfold:stripe': { Processed: [210], Duplicates: [184] },
+      total: { Received: [1272], Processed: [1479], Duplicates: [187], Rejected: [4] },
+    });
+
+    await operator.run('stats');
+    await operator.run('stats', '--source', 'repair:tenfold:stripe');
+
+    expect(operator.printed.slice(1, 9)).toEqual([
+      'stripe                     1272       1269           3        0       0       0         0',
+      'github                        0          0           0        0       0       0         0',
+      'bazaar                        0          0           0        0       0       0         0',
+      'repair:tenfold:stripe         0        210         184        0       0       0         0',
+      'Other sources                 0          0           0        0       0       0         4',
+      'All sources                1272       1479         187        0       0       0         4',
+      '',
+      'Dedup hits: 3 (0.2% of received)',
+    ]);
+    expect(operator.printed).toContain('Dedup hits: 0 (no events received)');
   });
 
   it('shows a single row with --source', async () => {
