@@ -5,6 +5,7 @@ import type { BeforeResponse } from './functions/instance.ts';
 import { createLogFeed, type LogFeed } from './functions/log-feed.ts';
 import { type RunningGateway, startGateway } from './gateway/gateway.ts';
 import { dynamoDbService } from './gateway/services/dynamodb.ts';
+import { eventBridgeService, startBusSink } from './gateway/services/eventbridge.ts';
 import { s3Service } from './gateway/services/s3.ts';
 import { secretsManagerService } from './gateway/services/secrets-manager.ts';
 import { sqsService } from './gateway/services/sqs.ts';
@@ -46,11 +47,16 @@ export async function startPlatform(options: PlatformOptions): Promise<Platform>
   const logPlatformMessage: Platform['logPlatformMessage'] = ({ functionKey, instanceId }, text) =>
     logs.write({ functionKey, instanceId, from: 'platform', text });
   const iam = createIam(location, (denial) => logPlatformMessage(denial, `access denied: ${denial.message}`));
+  const bus = await startBusSink(credentials.accessKeyId, (text) =>
+    logs.write({ functionKey: 'bus', instanceId: '', from: 'function', text }),
+  );
+  cleanup.add(() => bus.close());
   const gateway = await startGateway({
     services: [
       dynamoDbService(location, endpoints.dynamodb),
       sqsService(location, endpoints.sqs, services.sqs.keepTrace),
       s3Service(endpoints.s3),
+      eventBridgeService(location, bus.url),
       secretsManagerService(location, endpoints.secretsmanager, services.secrets),
     ],
     accessKeyId: credentials.accessKeyId,

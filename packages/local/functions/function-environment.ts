@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { INBOX_CREATED_VARIABLE } from '../../../lambda/environment.ts';
+import { INBOX_CREATED_VARIABLE, readTargetsConfig } from '../../../lambda/environment.ts';
 import type { SessionCredentials } from '../gateway/callers.ts';
 import type { FunctionSpec } from './function-spec.ts';
 
@@ -23,7 +23,9 @@ export function buildFunctionEnvironment(
   around: Surroundings,
   instance: { readonly runtimeApi: string; readonly logStream: string; readonly credentials: SessionCredentials },
 ): Readonly<Record<string, string>> {
-  const endpoints = Object.entries(around.endpoints).map(([service, url]) => [ENDPOINT_VARIABLES[service] ?? '', url]);
+  const endpoints = Object.entries(around.endpoints)
+    .filter(([service]) => service !== 'events' || !keepsOwnEventBridge(spec))
+    .map(([service, url]) => [ENDPOINT_VARIABLES[service] ?? '', url]);
   const certificates = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
   return {
     // Lets `forward` trust a development certificate. The stack's own value of the variable takes precedence. The path
@@ -57,8 +59,14 @@ export function buildFunctionEnvironment(
   };
 }
 
+/** Whether the stack points the user's own EventBridge client elsewhere. A bus that is a target is always emulated. */
+const keepsOwnEventBridge = ({ environment }: FunctionSpec): boolean =>
+  (environment['AWS_ENDPOINT_URL_EVENTBRIDGE'] ?? environment['AWS_ENDPOINT_URL']) !== undefined &&
+  !Object.values(readTargetsConfig(environment)).some((target) => 'bus' in target);
+
 const ENDPOINT_VARIABLES: Readonly<Record<string, string>> = {
   dynamodb: 'AWS_ENDPOINT_URL_DYNAMODB',
+  events: 'AWS_ENDPOINT_URL_EVENTBRIDGE',
   s3: 'AWS_ENDPOINT_URL_S3',
   secretsmanager: 'AWS_ENDPOINT_URL_SECRETS_MANAGER',
   sqs: 'AWS_ENDPOINT_URL_SQS',

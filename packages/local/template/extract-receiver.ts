@@ -1,4 +1,5 @@
 import type { SynthesizedStack } from './assembly.ts';
+import { withLocalTargets } from './local-targets.ts';
 import type { FoundReceiver, Receiver } from './receiver.ts';
 import { isKnown } from './resource-types.ts';
 import { isNestedStack, listOf, nestedStackName, type Resource, recordOf, type Template } from './template.ts';
@@ -125,18 +126,20 @@ export function extractReceiver(
       if (owners.some((owner) => taken.has(idIn(template, owner)))) take(template, resource);
     }
   }
+  const targets = recordOf(adopt(receiver.targets, home));
+  const local = withLocalTargets({ ...home, resources: taken }, targets);
   return {
-    template: { ...home, resources: taken },
+    template: local.template,
     receiver: {
       ...receiver,
       tables: recordOf(adopt(receiver.tables, home)),
-      queues: recordOf(adopt(receiver.queues, home)),
+      queues: { ...recordOf(adopt(receiver.queues, home)), ...local.queues },
       buckets: recordOf(adopt(receiver.buckets, home)),
       secrets: recordOf(adopt(receiver.secrets, home)),
       signingSecret: adopt(receiver.signingSecret, home),
       apiKeys: adopt(receiver.apiKeys, home),
     },
-    leftOut: leftOutOf(templates, (template, { logicalId }) => taken.has(idIn(template, logicalId))),
+    leftOut: leftOutOf(templates, (template, { logicalId }) => local.template.resources.has(idIn(template, logicalId))),
   };
 }
 

@@ -105,6 +105,8 @@ function arnOf(
       return `arn:aws:s3:::${bucketName(template, resource, readName)}`;
     case 'AWS::SQS::Queue':
       return `arn:aws:sqs:${region}:${accountId}:${queueName(template, resource, readName)}`;
+    case 'AWS::Events::EventBus':
+      return `arn:aws:events:${region}:${accountId}:event-bus/${name}`;
     case 'AWS::Events::Rule':
       return `arn:aws:events:${region}:${accountId}:rule/${name}`;
     case 'AWS::SNS::Topic':

@@ -28,6 +28,8 @@ export interface Receiver {
   readonly buckets: Readonly<Record<string, unknown>>;
   /** ARNs of the user's secrets by their keys. */
   readonly secrets: Readonly<Record<string, unknown>>;
+  /** The buses and queues that functions publish to, by name. */
+  readonly targets?: Readonly<Record<string, unknown>>;
   /** ARN of the secret with every source's signing secrets. */
   readonly signingSecret: unknown;
   /** ARN of the secret with providers' API keys. Absent if no source queries its provider for events. */
@@ -95,6 +97,7 @@ function decodeReceiver(value: unknown, path: string): Receiver {
     queues: recordOf(data['queues']),
     buckets: recordOf(data['buckets']),
     secrets: recordOf(data['secrets']),
+    targets: recordOf(data['targets']),
     signingSecret: data['signingSecret'],
     apiKeys: data['apiKeys'],
     metricNamespace: data['metricNamespace'],

@@ -5,10 +5,10 @@ import type { FunctionSpec } from '../functions/function-spec.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-const environment = () =>
+const environment = (own = {}) =>
   buildFunctionEnvironment(
-    { environment: {} } as FunctionSpec,
-    { region: 'us-east-1', endpoints: {} },
+    { environment: own } as FunctionSpec,
+    { region: 'us-east-1', endpoints: { events: 'http://emulator' } },
     { runtimeApi: '', logStream: '', credentials: { accessKeyId: 'a', secretAccessKey: 's', sessionToken: 't' } },
   );
 
@@ -18,4 +18,13 @@ it('a function inherits NODE_EXTRA_CA_CERTS as an absolute path, and only if it 
 
   vi.stubEnv('NODE_EXTRA_CA_CERTS', 'certificates/root.pem');
   expect(environment()).toHaveProperty('NODE_EXTRA_CA_CERTS', resolve('certificates/root.pem'));
+});
+
+it.each([
+  [{}, 'http://emulator'],
+  [{ AWS_ENDPOINT_URL_EVENTBRIDGE: 'http://own' }, 'http://own'],
+  [{ AWS_ENDPOINT_URL: 'http://own' }, undefined],
+  [{ AWS_ENDPOINT_URL_EVENTBRIDGE: 'http://own', ONCEHOOK_TARGETS: '{"orders":{"bus":"arn"}}' }, 'http://emulator'],
+])('a function with the variables %j gets the EventBridge endpoint %s', (own, endpoint) => {
+  expect(environment(own)['AWS_ENDPOINT_URL_EVENTBRIDGE']).toBe(endpoint);
 });
