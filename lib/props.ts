@@ -47,6 +47,16 @@ export interface OncehookProps extends SettingsProps {
    * @default none
    */
   readonly secrets?: Readonly<Record<string, ISecret>>;
+  // Not a record type, so that an interface which extends these props with its own `targets` still compiles. Synthesis
+  // checks the value.
+  /**
+   * The EventBridge buses and SQS queues that `publish('<key>')` sends to, as `{ orders: bus, audit: queue }`. Each value
+   * is an `IEventBus` or an `IQueue` in the stack's Region. An imported queue that is encrypted with a customer managed
+   * key must name it as `keyArn`.
+   *
+   * @default none
+   */
+  readonly targets?: unknown;
   /**
    * Lambda layers for the functions that run your code.
    *
@@ -101,7 +111,8 @@ export interface OncehookProps extends SettingsProps {
    */
   readonly removalPolicy?: RemovalPolicy;
   /**
-   * The VPC for all functions. They need a NAT gateway, or endpoints for DynamoDB, S3, SQS and Secrets Manager.
+   * The VPC for all functions. They need a NAT gateway, or endpoints for DynamoDB, S3, SQS and Secrets Manager, and
+   * for EventBridge if a bus is a target.
    *
    * @default no VPC
    */

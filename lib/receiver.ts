@@ -8,6 +8,7 @@ import { Construct } from 'constructs';
 import { METRICS, type MetricName, webhookPath } from '../lambda/contract.ts';
 import { UserError } from '../lambda/core/user-error.ts';
 import { warnAboutNetwork } from './config/network-warning.ts';
+import { usedTargets } from './config/publish-targets.ts';
 import type { ReceiverProps } from './config/receiver-props.ts';
 import { resolveProps } from './config/resolve-props.ts';
 import { warnAboutSources } from './config/source-warnings.ts';
@@ -21,6 +22,7 @@ import { addMetadata } from './operator/metadata.ts';
 import { OperatorPolicy } from './operator/operator-policy.ts';
 import { addOutputs } from './operator/outputs.ts';
 import { SelfTest } from './operator/self-test.ts';
+import { TargetChecks } from './operator/target-checks.ts';
 import { ConsumeFunction } from './outbox/consume.ts';
 import { Deliveries } from './outbox/deliveries.ts';
 import { Outbox } from './outbox/outbox.ts';
@@ -142,10 +144,18 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     const observability = new Observability(this, 'Observability', parts);
     const operator = new OperatorPolicy(this, 'Operator', parts);
     const selfTest = new SelfTest(this, 'SelfTest', parts);
-    addOutputs(this, { ...parts, selfTest, dashboardUrl: observability.dashboardUrl, operatorPolicyArn: operator.arn });
+    const targets = usedTargets(settings.targets);
+    const targetChecks = targets.length === 0 ? undefined : new TargetChecks(this, 'TargetChecks', targets);
+    addOutputs(this, {
+      ...parts,
+      selfTest,
+      targetChecks,
+      dashboardUrl: observability.dashboardUrl,
+      operatorPolicyArn: operator.arn,
+    });
     addMetadata(this, parts, props);
     warnAboutSources(this, declarations.sources, settings.removalPolicy !== RemovalPolicy.DESTROY);
-    warnAboutNetwork(this, settings.network);
+    warnAboutNetwork(this, settings);
     const { securityGroups } = settings.network;
     if (securityGroups !== undefined) this.#connections = new Connections({ securityGroups });
 

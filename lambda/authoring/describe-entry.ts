@@ -55,6 +55,8 @@ export interface SourceDescription {
   readonly forwards?: Pick<Forwarding, 'secrets' | 'isLoopback'>;
   /** The targets that its rules publish to. Absent if there are none. */
   readonly publishesTo?: readonly string[] | undefined;
+  /** Whether the receive function only queues its events, and so runs none of its rules. */
+  readonly isQueued?: boolean;
   /** The encoded source, from which the CLI works without the application's code. */
   readonly snapshot?: string;
 }
@@ -135,6 +137,7 @@ function describeSource(source: Source): SourceDescription {
       },
     }),
     publishesTo: targetsOf([...rules.values()].map(({ handle }) => handle)),
+    isQueued: source.process === 'queued',
     snapshot: encodeSource(source),
   };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { AssetStaging, Stack, Stage, Token } from 'aws-cdk-lib';
 import { Architecture, type ILayerVersion } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
+import { readTargets } from '../config/publish-targets.ts';
 import type { OncehookProps } from '../props.ts';
 import type { BundleJob } from './job.ts';
 
@@ -23,6 +24,7 @@ export function jobFromProps(scope: Construct, id: string, props: OncehookProps)
     ),
     layers: layers.map(folderOf),
     omitHistory: String(props.history ?? false) === 'false',
+    targetKinds: readTargets(props.targets).map(({ kind }) => kind),
     // False for stacks that this run will not deploy, such as in `cdk list` and the local emulator.
     target: Stack.of(scope).bundlingRequired ? cpu : 'host',
   };

@@ -5,6 +5,7 @@ import type { ISecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
 import { metricNamespace } from '../../lambda/contract.ts';
 import { fitWithStackName, qualifierOf } from '../resources/unique-name.ts';
+import { assignTargets, readTargets } from './publish-targets.ts';
 import type { ReceiverProps } from './receiver-props.ts';
 import type { Settings } from './settings.ts';
 import { checkProps } from './validate-props.ts';
@@ -28,6 +29,7 @@ export function resolveProps(receiver: Construct, props: ReceiverProps): Setting
     removalPolicy,
     environment,
     secrets: Object.fromEntries(Object.entries(secrets).map(([key, secret]) => [key, secretIdOf(receiver, secret)])),
+    targets: assignTargets(props.declarations, readTargets(props.targets)),
     layers,
     architecture: props.architecture ?? Architecture.ARM_64,
     hasConsumer: props.declarations.consumer,

@@ -6,6 +6,7 @@ import type { SettingsProps } from '../props.ts';
 import { windowProblems } from './dedup-window.ts';
 import { domainProblems, settingRegionsOf } from './domain-settings.ts';
 import { APP_SETTINGS, DEFAULT_STAGE, SETTINGS, type Setting, type Stage } from './known-settings.ts';
+import type { TargetsByFunction } from './publish-targets.ts';
 
 type ValueOf<Of> = Of extends Setting<infer Value> ? Value : never;
 
@@ -35,6 +36,7 @@ export interface Settings extends CheckedSettings {
   readonly environment: Readonly<Record<string, string>>;
   /** Secret IDs, by the key that handlers pass to `secret()`. */
   readonly secrets: Readonly<Record<string, string>>;
+  readonly targets: TargetsByFunction;
   readonly architecture: Architecture;
   /** Whether the entry module exports a consumer. */
   readonly hasConsumer: boolean;

@@ -7,6 +7,7 @@ import type { SettingsProps } from '../props.ts';
 import { DEFAULT_ACTIONS, readTables } from '../resources/user-tables.ts';
 import { settingRegionsOf } from './domain-settings.ts';
 import { cdkProblems, cdkVersion } from './oldest-cdk.ts';
+import { readTargets, targetProblems } from './publish-targets.ts';
 import type { ReceiverProps } from './receiver-props.ts';
 import { type CheckedSettings, readSettings } from './settings.ts';
 
@@ -41,6 +42,7 @@ const NON_SETTING_PROPS: ReadonlySet<string> = new Set([
   'secrets',
   'securityGroups',
   'tables',
+  'targets',
   'vpc',
   'vpcSubnets',
 ] satisfies Exclude<keyof ReceiverProps, keyof SettingsProps>[]);
@@ -90,6 +92,11 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
     ...tableProblems(receiver, props),
     ...badKeys('secrets', secrets),
     ...forwardProblems(props),
+    ...targetProblems(declarations, props.targets),
+    // The ARN of a resource that the app creates is a token, so use its `env`.
+    ...readTargets(props.targets).flatMap(({ name, arn, resource }) =>
+      checkRegion(receiver, `targets.${name}`, regionIn(arn) ?? resource.env.region),
+    ),
     ...Object.entries(secrets).flatMap(([key, { secretArn }]) =>
       checkRegion(receiver, `secrets.${key}`, regionIn(secretArn)),
     ),

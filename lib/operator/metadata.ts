@@ -1,6 +1,7 @@
 import { Stack, Token } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
+import { usedTargets } from '../config/publish-targets.ts';
 import type { ReceiverProps } from '../config/receiver-props.ts';
 import type { Parts } from '../parts.ts';
 
@@ -53,6 +54,12 @@ export function addMetadata(scope: Construct, parts: Parts, props: ReceiverProps
       bodies: eventsQueues.bodies.bucketName,
       ...(history !== undefined && { history: history.bucket.bucketName }),
     },
+    targets: Object.fromEntries(
+      usedTargets(settings.targets).map(({ name, kind, arn, resource }) => [
+        name,
+        { kind, arn, isFifo: kind === 'queue' && resource.fifo },
+      ]),
+    ),
     signingSecret: secret.arn,
     apiKeys: reconciliation?.apiKeys.arn,
     metricNamespace: settings.metricNamespace,

@@ -1,14 +1,16 @@
 import { CfnOutput } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { webhookPath } from '../../lambda/contract.ts';
+import { TARGETS_OUTPUT, webhookPath } from '../../lambda/contract.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Parts } from '../parts.ts';
 import type { SelfTest } from './self-test.ts';
+import type { TargetChecks } from './target-checks.ts';
 
 export interface OutputsProps extends Parts {
   readonly dashboardUrl: string | undefined;
   readonly selfTest: SelfTest;
   readonly operatorPolicyArn: string;
+  readonly targetChecks: TargetChecks | undefined;
 }
 
 /**
@@ -63,6 +65,10 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
     add('HistoryTableName', history.table.tableName, 'Event history table');
     add('HistoryBucketName', history.bucket.bucketName, 'Bucket for large bodies in event history');
     add('HistoryPayloadPolicyArn', history.payloadPolicyArn, 'IAM policy for operators who may read stored payloads');
+  }
+  if (props.targetChecks !== undefined) {
+    add(TARGETS_OUTPUT, props.targetChecks.output, 'The buses and queues that events and messages are published to');
+    add('TargetsPolicyArn', props.targetChecks.policyArn, 'Additional IAM policy for `oncehook doctor` to check them');
   }
   if (props.dashboardUrl !== undefined) add('DashboardUrl', props.dashboardUrl, 'CloudWatch dashboard');
   add('MetricNamespace', settings.metricNamespace, 'CloudWatch namespace of the metrics');

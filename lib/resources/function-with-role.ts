@@ -14,12 +14,14 @@ import {
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { RELEASE_VARIABLE } from '../../lambda/environment.ts';
+import { RELEASE_VARIABLE, TARGETS_VARIABLE } from '../../lambda/environment.ts';
 import { type FunctionName, HANDLER } from '../bundling/functions.ts';
+import { addressOf } from '../config/publish-targets.ts';
 import type { Settings } from '../config/settings.ts';
 import { MAX_VARIABLE_BYTES, variableBytes } from '../config/variable-bytes.ts';
 import { acknowledge } from './acknowledge.ts';
 import { durabilityOf } from './durability.ts';
+import { targetGrants } from './grants.ts';
 
 /** Constructed by name, because the oldest supported CDK has no constant for Node.js 24. */
 const NODE_24 = new Runtime('nodejs24.x', RuntimeFamily.NODEJS, { supportsInlineCode: true });
@@ -88,7 +90,7 @@ export interface FunctionWithRoleProps {
   readonly environment: Readonly<Record<string, string>>;
   /** Whether the function runs the user's code, and so gets the user's variables and layers. @default false */
   readonly runsHandlers?: boolean;
-  /** The function's permissions, apart from writing to its own log group. */
+  /** The function's permissions, apart from publishing to its targets and writing to its own log group. */
   readonly grants: readonly PolicyStatement[];
 }
 
@@ -107,14 +109,20 @@ export class FunctionWithRole extends Construct {
     const isInVpc = network.vpc !== undefined;
     // The history variable is added to the function later.
     const historyBytes = runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0;
+    const targets = settings.targets[props.bundle] ?? [];
+    const addresses = Object.fromEntries(targets.map((target) => [target.name, addressOf(target)]));
+    const publishing: Variables = targets.length === 0 ? {} : { [TARGETS_VARIABLE]: JSON.stringify(addresses) };
     const environment = runsHandlers
-      ? withRelease(this, settings, { ...settings.environment, ...props.environment }, historyBytes)
+      ? withRelease(this, settings, { ...settings.environment, ...props.environment, ...publishing }, historyBytes)
       : { ...props.environment };
     const bytes = variableBytes(environment) + historyBytes;
     if (bytes > MAX_VARIABLE_BYTES) {
       // Name the props to shorten in the error. Only these props can make the variables this large.
       const [whose, advice] = runsHandlers
-        ? ['environment, tables and secrets', ': move long values into a secret or a module']
+        ? [
+            `environment, tables${targets.length === 0 ? '' : ', targets'} and secrets`,
+            ': move long values into a secret or a module',
+          ]
         : ['deliverTo', ''];
       throw new UserError(
         `${whose}: a function's environment variables need at least ${bytes} bytes, but Lambda allows ${MAX_VARIABLE_BYTES}${advice}`,
@@ -134,6 +142,7 @@ export class FunctionWithRole extends Construct {
         [id]: new PolicyDocument({
           statements: [
             ...props.grants,
+            ...targets.flatMap(targetGrants),
             ...(isInVpc ? [VPC_PERMISSIONS] : []),
             new PolicyStatement({
               effect: Effect.ALLOW,

@@ -3,6 +3,7 @@ import { Effect, PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import type { ISecret } from 'aws-cdk-lib/aws-secretsmanager';
 import { DOCUMENTS_KEY } from '../../lambda/contract.ts';
+import { keyOf, type Target } from '../config/publish-targets.ts';
 import type { DeliveryQueues } from '../outbox/delivery-queues.ts';
 import type { OutboxQueues } from '../outbox/outbox-queues.ts';
 import type { EventsQueues } from '../worker/events-queues.ts';
@@ -151,6 +152,22 @@ export const secretGrants = ({ secretArn, secretFullArn, encryptionKey }: ISecre
   allow(['secretsmanager:GetSecretValue', 'secretsmanager:DescribeSecret'], secretFullArn ?? `${secretArn}-??????`),
   ...(encryptionKey === undefined ? [] : [viaService('secretsmanager', encryptionKey, ['kms:Decrypt'])]),
 ];
+
+/**
+ * The permissions to publish to a target. `PutEvents` succeeds for a bus that does not exist, so the function also
+ * describes it. SQS generates a data key with the sender's permissions, and decrypts it to verify it.
+ *
+ * @see https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-putevents.html
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-key-management.html
+ */
+export function targetGrants({ kind, arn, resource }: Target): readonly PolicyStatement[] {
+  if (kind === 'bus') return [allow(['events:PutEvents', 'events:DescribeEventBus'], arn)];
+  const key = keyOf(resource);
+  return [
+    allow(['sqs:SendMessage'], arn),
+    ...(key === undefined ? [] : [viaService('sqs', key, ['kms:GenerateDataKey', 'kms:Decrypt'])]),
+  ];
+}
 
 /** The permissions to apply an event once, including its ordering and its outbox messages. */
 const processGrants = (storage: Storage): readonly PolicyStatement[] => [

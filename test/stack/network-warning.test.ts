@@ -1,5 +1,6 @@
 import { Template } from 'aws-cdk-lib/assertions';
 import { InterfaceVpcEndpointAwsService, Subnet, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
+import { EventBus } from 'aws-cdk-lib/aws-events';
 import { describe, expect, it } from 'vitest';
 import { receiver, theirStack, warningsOf } from './user-app.ts';
 
@@ -25,6 +26,16 @@ describe('a VPC with only isolated subnets', () => {
   it('gets no warning if every service has an endpoint, even one added after the receiver', () => {
     expect(warningsWith('dynamodb', 's3', 'secretsmanager', 'sqs')).toEqual([]);
   });
+});
+
+it('isolated subnets also need an endpoint for EventBridge if a bus is a target', () => {
+  const stack = theirStack();
+  const vpc = new Vpc(stack, 'Vpc', { subnetConfiguration: [{ name: 'In', subnetType: SubnetType.PRIVATE_ISOLATED }] });
+  const declarations = { sources: [], consumer: true, consumerPublishesTo: ['orders'] };
+  receiver(stack, 'Webhooks', { vpc, declarations, targets: { orders: new EventBus(stack, 'Orders') } });
+  Template.fromStack(stack);
+
+  expect(warningsOf(stack)).toEqual([expect.stringContaining('Secrets Manager, EventBridge: ')]);
 });
 
 it('imported subnets get no warning, because their routes are unknown', () => {

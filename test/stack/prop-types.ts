@@ -11,6 +11,11 @@ export interface MonitoredProps extends OncehookProps {
 
 export const ownProps = ({ dashboard: _, ...props }: MonitoredProps): OncehookProps => props;
 
+/** A wrapper's props, from before `targets` was a prop. */
+export interface RoutedProps extends OncehookProps {
+  readonly targets: readonly string[];
+}
+
 /** These compiled with release 84e760b0, so `history` cannot require `days`, and `release` cannot be `any`. */
 export const withoutDays: OncehookProps['history'] = { effects: true };
 export const partsOf = ({ release }: OncehookProps) => release?.split('-').map((part) => part.trim());

@@ -1,0 +1,93 @@
+import type { IEventBus } from 'aws-cdk-lib/aws-events';
+import type { IQueue } from 'aws-cdk-lib/aws-sqs';
+import { Construct } from 'constructs';
+import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
+import { isTargetName } from '../../lambda/authoring/publishing.ts';
+import type { TargetsConfig } from '../../lambda/environment.ts';
+import type { FunctionName } from '../bundling/functions.ts';
+
+/** A bus or queue that `publish` sends to, with its key in the `targets` prop. */
+export type Target = { readonly name: string; readonly arn: string } & (
+  | { readonly kind: 'bus'; readonly resource: IEventBus }
+  | { readonly kind: 'queue'; readonly resource: IQueue }
+);
+
+/** Returns the valid entries of the `targets` prop. {@link targetProblems} reports the others. */
+export const readTargets = (targets: unknown): readonly Target[] =>
+  Object.entries(isMap(targets) ? targets : {}).flatMap(([name, resource]): readonly Target[] => {
+    if (isBus(resource)) return [{ name, kind: 'bus', arn: resource.eventBusArn, resource }];
+    return isQueue(resource) ? [{ name, kind: 'queue', arn: resource.queueArn, resource }] : [];
+  });
+
+/** The targets of each function that publishes. */
+export type TargetsByFunction = Readonly<Partial<Record<FunctionName, readonly Target[]>>>;
+
+/** Gives each function the targets of the rules that it can run. The receive function runs none of a queued source. */
+export function assignTargets(
+  { sources, consumerPublishesTo = [] }: EntryDescription,
+  targets: readonly Target[],
+): TargetsByFunction {
+  const named = (names: readonly string[]) => targets.filter(({ name }) => names.includes(name));
+  return {
+    receive: named(sources.flatMap(({ publishesTo = [], isQueued }) => (isQueued === true ? [] : publishesTo))),
+    work: named(sources.flatMap(({ publishesTo = [] }) => publishesTo)),
+    consume: named(consumerPublishesTo),
+  };
+}
+
+/** The targets that any function publishes to. The others get no permission, output or check. */
+export const usedTargets = (targets: TargetsByFunction): readonly Target[] => [
+  ...new Set(Object.values(targets).flat()),
+];
+
+export const addressOf = ({ kind, arn, resource }: Target): TargetsConfig[string] =>
+  kind === 'bus' ? { bus: arn } : { queue: resource.queueUrl };
+
+/** Returns an error message for each invalid target, and for each one that `publish` names but the prop lacks. */
+export function targetProblems(declarations: EntryDescription, targets: unknown = {}): readonly string[] {
+  if (!isMap(targets)) return ['targets must map names to buses and queues, such as { orders: bus }'];
+  const names = Object.keys(targets);
+  const publishers = [
+    ...declarations.sources.map(({ name, publishesTo }) => ({ who: `source "${name}"`, publishesTo })),
+    { who: 'consumer', publishesTo: declarations.consumerPublishesTo },
+  ];
+  return [
+    ...Object.entries(targets).flatMap(([name, resource]) => problemOf(name, resource) ?? []),
+    ...publishers.flatMap(({ who, publishesTo = [] }) =>
+      publishesTo
+        .filter((name) => !names.includes(name))
+        .map(
+          (name) =>
+            `${who}: publish() names the unknown target "${name}". Add it to the \`targets\` prop` +
+            (names.length === 0 ? '' : `, which has ${names.join(', ')}`),
+        ),
+    ),
+  ];
+}
+
+function problemOf(name: string, resource: unknown): string | undefined {
+  if (!isTargetName(name)) {
+    return `targets: the key ${JSON.stringify(name)} must have 1 to 40 letters, digits, hyphens or underscores, and begin with a letter or digit`;
+  }
+  if (isBus(resource)) return undefined;
+  if (!isQueue(resource)) {
+    return `targets.${name} must be a CDK event bus or queue. Import one with EventBus.fromEventBusArn or Queue.fromQueueArn`;
+  }
+  return 'aliasName' in Object(keyOf(resource))
+    ? `targets.${name} must be encrypted with a key, because IAM cannot grant the use of an alias`
+    : undefined;
+}
+
+/** A queue's customer managed key. The AWS managed key needs no grant, because its policy allows the whole account. */
+export function keyOf({ encryptionMasterKey: key }: IQueue): IQueue['encryptionMasterKey'] {
+  return Object(key).aliasName === 'alias/aws/sqs' ? undefined : key;
+}
+
+const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !isBus(value) && !isQueue(value);
+
+const isBus = (value: unknown): value is IEventBus => isConstructWith(value, 'eventBusArn');
+const isQueue = (value: unknown): value is IQueue => isConstructWith(value, 'queueUrl');
+
+const isConstructWith = (value: unknown, property: string): boolean =>
+  Construct.isConstruct(value) && property in value;
