@@ -21,6 +21,12 @@ export function explainError(request: AwsRequest, error: unknown): UserError {
   return error instanceof UserError ? error : new UserError(explain(request, error));
 }
 
+const ACCESS_DENIED = 'Access denied:';
+
+/** Whether an explained error says that the operator's policy lacks a permission. */
+export const isAccessDenied = (error: unknown): error is UserError =>
+  error instanceof UserError && error.message.startsWith(ACCESS_DENIED);
+
 /** Runs an AWS call and converts its errors to UserErrors. Oncehook's own errors are rethrown unchanged. */
 export async function withExplainedErrors<T>(request: AwsRequest, call: () => Promise<T>): Promise<T> {
   try {
@@ -43,7 +49,7 @@ function explain({ service, action, resource, isLocal }: AwsRequest, error: unkn
   if (/^(UnauthorizedOperation|AccessDenied.*)$/.test(name)) {
     // The denied action can differ from the request: without s3:ListBucket, reading a missing object is denied.
     const denied = /not authorized to perform: ([a-z0-9-]+:[A-Za-z]+)/.exec(oneLine(error))?.[1];
-    return `Access denied: ${denied ?? `${service}:${action}`} on ${resource}. Attach the policy in the stack output OperatorPolicyArn.`;
+    return `${ACCESS_DENIED} ${denied ?? `${service}:${action}`} on ${resource}. Attach the policy in the stack output OperatorPolicyArn.`;
   }
   switch (name) {
     case 'ResourceNotFoundException':

@@ -1,5 +1,10 @@
 import { QueryCommand, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
-import { buildClear, buildCreateCleared, buildPark } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
+import {
+  buildClear,
+  buildCreateCleared,
+  buildDiscard,
+  buildPark,
+} from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
 import { SLOTS_STATUS } from '../../lambda/adapters/dynamodb/rate-buckets.ts';
 import { createReadRecords } from '../../lambda/adapters/dynamodb/read-records.ts';
@@ -10,6 +15,7 @@ import { ATTENTION_SHARDS, INBOX } from '../../lambda/contract.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import type { InboundEvent } from '../../lambda/core/event.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { createOperatorMessages } from './operator-messages.ts';
@@ -182,6 +188,17 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
           // the event first. Both count as success.
           const item = itemOf(error);
           return item !== undefined && decodeRecord(item).row.operatorPark?.isCurrent === true;
+        }
+      }),
+    /** Discards an unfinished event. Returns false if its row has changed since it was read as `seen`. */
+    discard: (seen: InboxRow, discard: Parameters<typeof buildDiscard>[2]): Promise<boolean> =>
+      ask('UpdateItem', async () => {
+        try {
+          await client.send(new UpdateItemCommand(buildDiscard(table, seen, discard)));
+          return true;
+        } catch (error) {
+          if (isConditionFailed(error)) return false;
+          throw error;
         }
       }),
     /** Creates a cleared row for an event that has no row, so that the event is applied regardless of its age. */

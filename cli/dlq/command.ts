@@ -60,7 +60,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
 
   choice(verb('discard', 'delete messages permanently'))
     .description('Permanently deletes messages from a dead-letter queue without applying them.')
-    .requiredOption('--reason <text>', 'reason to print, and to record in event history')
+    .requiredOption('--reason <text>', 'reason to print and record')
     .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--possibly-applied', 'include messages whose PostgreSQL transaction may have committed')
     .option('--yes', 'skip the confirmation')
@@ -119,13 +119,14 @@ Examples:
   npx oncehook dlq redrive --queue deliveries --all --json`;
 
 const DISCARD_HELP = `
-The inbox row of a parked event stays. With history, the discard is recorded and the event can no longer be
-redriven or replayed. To delete its stored payload too, use \`events erase\`.
+The discard is recorded on the event's inbox row, which stops its waiting retries, resends and redrives. Only a
+later delivery applies the event. A repair stays discarded until \`inbox clear\`. An event whose attempt is running
+is skipped. To delete the stored payload too, use \`events erase\`.
 
 Exit codes:
   0  success
   1  error, or message not found
-  2  interrupted, or some messages were not read
+  2  interrupted, or some messages were skipped or not read
 
 Examples:
   npx oncehook dlq discard --id evt_1PqZ --reason 'test data'

@@ -12,11 +12,12 @@ import { asJsonLine } from '../records/report.ts';
 import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { findWaiting, RUNNING, warningOf, waysBack } from './explain-discard.ts';
 import { findHeldSequences } from './held-sequences.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
-import { recordDiscard } from './parked-in-history.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
+import { type DiscardResult, recordDiscard } from './record-discard.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 import {
   type ChoiceOptions,
@@ -44,20 +45,21 @@ export interface DiscardDeps {
   /** Asks the operator to confirm the deletion of these messages. @throws UserError if the operator declines. */
   readonly confirm: (deadLetters: readonly DeadLetter[]) => Promise<void>;
   /**
-   * Records the discard in history before the message is deleted. In the reverse order, a crash between the two steps
-   * would leave the event parked in history, from where a redrive could still send it.
+   * Records the discard before the message is deleted. In the reverse order, a crash between the two steps would leave
+   * an event that a waiting copy, or a redrive from history, could still apply.
    */
-  readonly record?: (deadLetter: DeadLetter) => Promise<void>;
-  readonly onDiscarded: (deadLetter: DeadLetter, total: number) => void;
+  readonly record: (deadLetter: DeadLetter) => Promise<DiscardResult | undefined>;
+  /** Called once for each confirmed message. It was deleted, unless the result is `running`. */
+  readonly onResult: (deadLetter: DeadLetter, result: DiscardResult | undefined, total: number) => void;
 }
 
 /**
- * @returns the selected messages. All of them were deleted, unless the command was interrupted.
+ * @returns the selected messages. Each has had a result, unless the command was interrupted.
  * @throws UserError if an ID matches more than one event, the visibility timeout runs out, or a deletion fails. The
  * error says how many messages were deleted.
  */
 export async function discardDeadLetters(
-  { clock, interruption, confirm, record, onDiscarded }: DiscardDeps,
+  { clock, interruption, confirm, record, onResult }: DiscardDeps,
   held: HeldMessages,
   choice: DlqChoice,
 ): Promise<readonly DeadLetter[]> {
@@ -71,14 +73,18 @@ export async function discardDeadLetters(
   if (between(clock.now(), end) < 0) {
     throw new UserError('Confirmation timed out. Nothing was deleted; run the command again.');
   }
-  for await (const [discarded, deadLetter] of inTurn(chosen.entries(), { interruption })) {
+  let discarded = 0;
+  for await (const deadLetter of inTurn(chosen, { interruption })) {
     const done = `${discarded} of ${chosen.length} discarded`;
     if (between(clock.now(), end) < 0) {
       throw new UserError(`The visibility timeout ran out. Run the command again for the rest. ${done}`);
     }
-    await record?.(deadLetter);
-    await remove(held, deadLetter, done);
-    onDiscarded(deadLetter, chosen.length);
+    const result = await record(deadLetter);
+    if (result?.kind !== 'running') {
+      await remove(held, deadLetter, done);
+      discarded += 1;
+    }
+    onResult(deadLetter, result, chosen.length);
   }
   return chosen;
 }
@@ -138,15 +144,24 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const by = options.by ?? context.operatorName();
   requireAuditInfo({ by, reason });
   const { hold, ...services } = await openDlq(options, context, 'write');
-  const record = (deadLetter: DeadLetter): Promise<void> => recordDiscard(services, deadLetter, { by, reason });
-  let discarded = 0;
-  const report = (deadLetter: DeadLetter): void => {
-    discarded += 1;
+  const record: DiscardDeps['record'] = (deadLetter) => recordDiscard(services, deadLetter, { by, reason });
+  const discarded: DeadLetter[] = [];
+  const warnings = new Set<string>();
+  let running = 0;
+  const report = (deadLetter: DeadLetter, result: DiscardResult | undefined): void => {
+    if (result?.kind === 'running') {
+      running += 1;
+      terminal.note(printable(`${nameOf(deadLetter)}  ${RUNNING}`));
+      return;
+    }
+    discarded.push(deadLetter);
     terminal.print(
       options.json === true
         ? asJsonLine({ ...deadLetterAsJson(deadLetter), discarded: { by, reason } })
         : printable(`${nameOf(deadLetter)}  discarded by ${by}: ${reason}`),
     );
+    const warning = warningOf(deadLetter, result);
+    if (warning !== undefined) warnings.add(warning);
   };
   const ask = async (deadLetters: readonly DeadLetter[]): Promise<void> => {
     if (options.possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
@@ -154,33 +169,32 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     if (name === 'events') {
       for (const warning of (await findHeldSequences(services, deadLetters)).values())
         terminal.note(`Warning: ${warning}`);
+      preview(terminal, await findWaiting(services, deadLetters), (warning) => `Warning: ${warning}`);
     }
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };
   let chosen: readonly DeadLetter[] = [];
   let missed: string | undefined;
-  const result = await runBulk(context, { summary: () => `${discarded} discarded` }, async ({ advance }) => {
-    const onDiscarded = (deadLetter: DeadLetter, total: number): void => {
-      report(deadLetter);
+  const summary = (): string =>
+    `${discarded.length} discarded${running === 0 ? '' : `, ${running} skipped as running`}`;
+  const ended = await runBulk(context, { summary }, async ({ advance }) => {
+    const onResult: DiscardDeps['onResult'] = (deadLetter, result, total) => {
+      report(deadLetter, result);
       advance(total);
     };
     await hold(CONFIRM_VISIBILITY_TIMEOUT, async (held, interruption) => {
-      chosen = await discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options);
+      chosen = await discardDeadLetters({ clock, interruption, confirm: ask, record, onResult }, held, options);
       missed = held.missed();
     });
     if (chosen.length === 0 && missed === undefined) {
       await pointToWaiting(services, options, terminal);
       explainNoMatch(services.deployment, options, terminal);
     }
-    return discarded === chosen.length ? 'finished' : 'interrupted';
+    return discarded.length + running === chosen.length ? 'finished' : 'interrupted';
   });
-  if (name === 'events' && discarded > 0) {
-    terminal.note('Inbox rows are unchanged. If the provider resends a discarded event, it is retried.');
-    if (chosen.some((deadLetter) => deadLetter.kind === 'event' && deadLetter.envelope.itemIndex === 'all')) {
-      terminal.note('If a discarded batch is resent within 14 days, its invalid entries are not parked again.');
-    }
-  }
+  preview(terminal, [...warnings], (warning) => warning);
+  for (const line of waysBack(discarded)) terminal.note(line);
   if (missed !== undefined) terminal.note(missed);
-  return result === 'finished' && missed === undefined ? EXIT.done : EXIT.unexpected;
+  return ended === 'finished' && running === 0 && missed === undefined ? EXIT.done : EXIT.unexpected;
 }

@@ -1,11 +1,5 @@
 /** Extends the events DLQ with the parked events that only history still has, since SQS deletes messages after 14 days. */
-import {
-  type HistoryRecord,
-  isRetained,
-  newRecord,
-  TOMBSTONE_DAYS,
-  withExpiry,
-} from '../../lambda/core/history/history-record.ts';
+import { type HistoryRecord, isRetained, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
@@ -15,10 +9,8 @@ import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import type { EventServices, HistoryServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { type HistoryPage, searchHistory, searchLegacy } from '../records/search-history.ts';
-import { updateRecord } from '../records/update-record.ts';
-import type { AuditInfo } from '../toolkit/confirm.ts';
 import type { HeldMessages } from './hold-messages.ts';
-import { type DeadLetter, readDeadLetter } from './read-dead-letter.ts';
+import { readDeadLetter } from './read-dead-letter.ts';
 
 const MESSAGE_ID_PREFIX = 'history:';
 
@@ -119,22 +111,4 @@ function toMessage({
     groupId: undefined,
     attributes: {},
   };
-}
-
-/** Records a discard, so that no redrive, backfill or queued history write revives the event. */
-export async function recordDiscard(
-  { history, inbox, clock }: EventServices,
-  deadLetter: DeadLetter,
-  decision: AuditInfo,
-): Promise<void> {
-  if (history === undefined || deadLetter.kind !== 'event') return;
-  const now = clock.now();
-  await updateRecord(history, newRecord(deadLetter.identity, deadLetter.envelope, TOMBSTONE_DAYS), async (record) => {
-    const row = (await inbox.read(record.rowKey ?? record.key))?.row;
-    if (row !== undefined && isFinished(row)) return withExpiry({ ...record, state: 'finished' }, now);
-    // A discard applies to the deliveries received up to its timestamp. The timestamp must therefore not precede this
-    // delivery, even if this machine's clock is slow.
-    const at = epochMs(Math.max(deadLetter.envelope.receivedAt, now));
-    return withExpiry({ ...record, state: 'discarded', discarded: { at, ...decision } }, now);
-  });
 }

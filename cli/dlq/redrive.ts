@@ -8,6 +8,7 @@
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts';
+import { isDiscarded } from '../../lambda/core/inbox/claim-verdict.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
@@ -149,7 +150,11 @@ async function sendEvent(
   const { history, queue, clock } = deps;
   const { identity, reason, message } = deadLetter;
   const record = await history?.read(identity);
-  if (record !== undefined && isDiscardedDelivery(record, deadLetter.envelope.receivedAt)) return { kind: 'discarded' };
+  const { receivedAt } = deadLetter.envelope;
+  if (record !== undefined && isDiscardedDelivery(record, receivedAt)) return { kind: 'discarded' };
+  // The worker checks this too, so a redrive can go on while the inbox is unavailable.
+  const seen = await deps.inbox.read(record?.rowKey ?? identity).catch(() => undefined);
+  if (seen !== undefined && isDiscarded(seen.row, receivedAt)) return { kind: 'discarded' };
   const needsBody = isFromHistory(message) || reason === 'body-gone';
   const stored = needsBody && record !== undefined ? await history?.load(record) : undefined;
   if (stored === undefined && isFromHistory(message)) return { kind: 'unreadable', problem: 'history has no payload' };

@@ -1,8 +1,10 @@
 import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
+import { RUNNING, warningOf } from '../dlq/explain-discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
 import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
-import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
+import { withHistory } from '../dlq/parked-in-history.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
+import { recordDiscard } from '../dlq/record-discard.ts';
 import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
@@ -75,8 +77,15 @@ export async function discardEvents(
           warnings = await findHeldSequences(services, deadLetters);
         },
         record: (deadLetter) => recordDiscard(services, deadLetter, { by, reason }),
-        onDiscarded: ({ identity }) =>
-          report({ key: identity, ok: true, message: 'discarded', warning: warnings.get(identity) }),
+        onResult(deadLetter, result) {
+          const key = deadLetter.identity;
+          const warning = [warningOf(deadLetter, result) ?? [], warnings.get(key) ?? []].flat().join(' ') || undefined;
+          report(
+            result?.kind === 'running'
+              ? { key, ok: false, message: RUNNING }
+              : { key, ok: true, message: 'discarded', warning },
+          );
+        },
       },
       held,
       { queue, keys: new Set(keys) },

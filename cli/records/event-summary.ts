@@ -99,7 +99,7 @@ export function splitKey(key: string): Pick<EventSummary, 'source' | 'eventId'> 
  * one is waiting.
  */
 export function statusOf({ record, inbox }: KnownEvent): EventStatus {
-  if (record === undefined) return inbox.row.status;
+  if (record === undefined) return inbox.row.discard?.isCurrent === true ? 'discarded' : inbox.row.status;
   const { state } = record;
   const status = inbox?.row.status;
   if (status === undefined) return state === 'accepted' || state === 'finished' ? 'archived' : state;
@@ -157,7 +157,7 @@ export function detailOf(event: KnownEvent): EventDetail {
   const actions: readonly OperatorAction[] = [
     ...(inbox?.history ?? []).map(({ at, by, reason, was }) => ({ action: 'cleared' as const, at, by, reason, was })),
     ...actionOf('parked', inbox?.row.operatorPark),
-    ...actionOf('discarded', record?.discarded),
+    ...actionOf('discarded', record?.discarded ?? inbox?.row.discard),
     ...actionOf('erased', record?.erased),
   ];
   return {

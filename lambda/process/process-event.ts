@@ -149,7 +149,7 @@ async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutco
 }
 
 function duplicate({ deps, context }: Job, event: InboundEvent, row: InboxRow): EventOutcome {
-  const operatorActed = (row.wasRetried ?? row.wasCleared ?? row.operatorPark) !== undefined;
+  const operatorActed = (row.wasRetried ?? row.wasCleared ?? row.operatorPark ?? row.discard) !== undefined;
   if (operatorActed && context.caller.kind === 'worker' && event.receivedAt === row.receivedAt)
     return { kind: 'duplicate', bodyMismatch: false, isLeftover: true };
 

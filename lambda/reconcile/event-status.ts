@@ -54,7 +54,7 @@ export function outcomeOfRow(listed: ListedRow, now: EpochMs): ReconcileOutcome 
     case 'failed':
       return { is: 'failed', why: `${error}; it will be retried` };
     case 'parked':
-      return { is: 'parked', why: error };
+      return row.discard?.isCurrent === true ? DISCARDED : { is: 'parked', why: error };
     case 'cleared':
       return { is: 'cleared', why: `by ${history.at(-1)?.by}; the next delivery will be applied` };
     default:

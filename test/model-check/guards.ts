@@ -85,7 +85,8 @@ const takesOver = at('inbox', 'Update', ':mine');
 const steps = at('inbox', 'Update', '#step');
 const holds = at('inbox', 'Update', 'SET heldSequence');
 const clears = at('inbox', 'Update', ':cleared');
-const parks = at('inbox', 'Update', 'operatorPark');
+const parks = at('inbox', 'Update', 'operatorPark = :park');
+const discards = at('inbox', 'Update', 'operatorPark = :discard');
 const advances = at('sequences', 'Update');
 const locks = at('sequences', 'Update', 'SET lockToken');
 const unlocks = at('sequences', 'Update', 'REMOVE lockToken');
@@ -119,6 +120,29 @@ const hidingRepairs: Guard['without'] = {
     input.UpdateExpression === undefined && input.Key?.['id']?.S?.startsWith('repair:') === true
       ? { ...input, Key: { id: { S: 'absent' } } }
       : input,
+};
+
+/** Stores a discard under a name that no claim reads. */
+const unnoted: Guard['without'] = {
+  condition: (input: Write) =>
+    discards(input) ? { ...input, UpdateExpression: input.UpdateExpression?.replace('operatorPark', 'unread') } : input,
+};
+
+/** Stores a discard as a plain `events park`, which a waiting redrive lifts. */
+const asPlainPark: Guard['without'] = {
+  condition: (input: Write) =>
+    discards(input)
+      ? JSON.parse(JSON.stringify(input).replace('"discard":', '"unread":').replace('redrivenAtMs', 'unread'))
+      : input,
+};
+
+/** Makes a discard keep the row's claim token. */
+const keepingToken: Guard['without'] = {
+  condition(input: Write) {
+    if (!discards(input)) return input;
+    const { ':new': fresh, ':token': old } = input.ExpressionAttributeValues ?? {};
+    return JSON.parse(JSON.stringify(input).replaceAll(String(fresh?.S), String(old?.S)));
+  },
 };
 
 const guard = (without: Guard['without'], scenario: string, fault: Fault, found: string): Guard => ({
@@ -175,6 +199,11 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   "operator's park: no attempt has run since the DLQ message was sent": guard(condition('claimToken = :token', parks), 'a park against a redrive', 'none', 'void park'),
   "operator's park: the status is still failed": guard(condition('#status = :failed', parks), 'a park against a clear', 'none', 'overwritten'),
   "operator's park: the DLQ message is sent before the row is parked": guard({ order: sends('/events-dlq') }, 'a park while the outage lasts', 'killed after', 'I2'),
+  'discard: the row stops a waiting copy': guard(unnoted, 'a discard against a waiting copy', 'none', 'final'),
+  'discard: the row stops a waiting redrive': guard(asPlainPark, 'a discard against a waiting redrive', 'none', 'final'),
+  'discard: it replaces the claim token': guard(keepingToken, 'a discard against a waiting copy', 'none', 'final'),
+  'discard: the claim token is unchanged': guard(condition('claimToken = :token', discards), 'a discard against the takeover of a crashed attempt', 'none', 'I3'),
+  'discard: the status is unchanged': guard(condition('#status = :seen', discards), 'a discard against a commit', 'none', 'final'),
   'parking: the DLQ message is sent before the row is parked': guard({ order: sends('/events-dlq') }, PARKED, 'killed after', 'I2'),
   'redrive: the message is queued before it is deleted from the DLQ': guard({ order: sends('/events') }, PARKED, 'killed after', 'I2'),
   'hop: the message keeps its original sent time': guard(withoutField('hop'), 'a hop of an event that was discarded', 'none', 'I1'),

@@ -4,9 +4,11 @@ import { DeleteItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb
 import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
 import { createOperatorOutbox } from '../../cli/aws/operator-outbox.ts';
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
-import { discardDeadLetters } from '../../cli/dlq/discard.ts';
+import { type DiscardDeps, discardDeadLetters } from '../../cli/dlq/discard.ts';
 import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../../cli/dlq/hold-messages.ts';
-import { redriveDeadLetters } from '../../cli/dlq/redrive.ts';
+import type { DeadLetter } from '../../cli/dlq/read-dead-letter.ts';
+import { recordDiscard } from '../../cli/dlq/record-discard.ts';
+import { type RedriveDeps, redriveDeadLetters } from '../../cli/dlq/redrive.ts';
 import { clearEvent } from '../../cli/inbox/clear.ts';
 import { redriveAll } from '../../cli/outbox/redrive.ts';
 import { MAX_ATTEMPTS } from '../../lambda/consume/consume.ts';
@@ -266,7 +268,7 @@ const lettersIn = (
 export const inboxOf = ({ dynamodb: client }: ActorContext) =>
   createOperatorInbox({ client, table: config.inboxTable, isLocal: false });
 
-/** Fixes the cause of the failures, and runs `oncehook dlq redrive --all`. */
+/** Fixes the cause of the failures, runs `oncehook dlq redrive --all`, and deletes what it skips as discarded. */
 export const redrive = (config: Config, name: 'events' | 'outbox', processExpired = false): Role => {
   const [url, dlq] =
     name === 'events' ? [config.eventsQueueUrl, config.eventsDlqUrl] : [config.outboxQueueUrl, config.outboxDlqUrl];
@@ -276,30 +278,44 @@ export const redrive = (config: Config, name: 'events' | 'outbox', processExpire
       change(context, { isFixed: true });
       const queue = createOperatorQueue({ client: context.sqs, url, isLocal: false });
       const deps = { queue, inbox: inboxOf(context), clock: context.clock, window: days(config.dedupWindowDays) };
-      await lettersIn(context, dlq, (held) =>
-        redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onOutcome: () => {} }, held, {
+      await lettersIn(context, dlq, async (held) => {
+        const spares: DeadLetter[] = [];
+        const onOutcome: RedriveDeps['onOutcome'] = (deadLetter, { kind }) => {
+          if (kind === 'discarded') spares.push(deadLetter);
+        };
+        await redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onOutcome }, held, {
           queue: name,
           ...(processExpired && { processExpired }),
-        }),
-      );
+        });
+        for (const { message } of spares) await held.remove(message);
+      });
     },
     isVisible(dlq),
   );
 };
 
+const discardWith = (recordOf: (context: ActorContext) => DiscardDeps['record']): Role =>
+  operator(
+    'discard',
+    async (context) => {
+      const deps = { clock: context.clock, interruption: NEVER_ABORTED, confirm: async () => {}, onResult: () => {} };
+      await lettersIn(context, config.eventsDlqUrl, (held) =>
+        discardDeadLetters({ ...deps, record: recordOf(context) }, held, { queue: 'events' }),
+      );
+    },
+    isVisible(config.eventsDlqUrl),
+  );
+
+export const DISCARD_REASON = 'unwanted';
+
 /** `oncehook dlq discard --all`. */
-export const discard: Role = operator(
-  'discard',
-  (context) =>
-    lettersIn(context, config.eventsDlqUrl, (held) =>
-      discardDeadLetters(
-        { clock: context.clock, interruption: NEVER_ABORTED, confirm: async () => {}, onDiscarded: () => {} },
-        held,
-        { queue: 'events' },
-      ),
-    ) as Promise<void>,
-  isVisible(config.eventsDlqUrl),
-);
+export const discard: Role = discardWith((context) => (deadLetter) => {
+  const services = { inbox: inboxOf(context), history: undefined, clock: context.clock };
+  return recordDiscard(services, deadLetter, { by: 'ops', reason: DISCARD_REASON });
+});
+
+/** The `dlq discard` of release 0.4, which writes nothing to the inbox. */
+export const earlierDiscard: Role = discardWith(() => async () => undefined);
 
 /** `oncehook inbox clear`, after which the provider is asked to send the event again. */
 export const clear = (source: string, body: string, eventId: string): Role => {

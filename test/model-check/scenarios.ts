@@ -5,6 +5,7 @@ import { days } from '../../lambda/core/time.ts';
 import type { Role } from './actor.ts';
 import { clearStands, fixCause, waitingEvent } from './control.ts';
 import { CORRECTION_SCENARIOS } from './corrections.ts';
+import { DISCARD_SCENARIOS } from './discarding.ts';
 import type { Scenario } from './explore.ts';
 import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './final-state-checks.ts';
 import { savedInOrder } from './forwarding.ts';
@@ -18,6 +19,7 @@ import {
   delivery,
   discard,
   dispatcherOf,
+  earlierDiscard,
   fifoConfig,
   lateWorker,
   otherVersion,
@@ -151,7 +153,7 @@ const HOPS: readonly Scenario[] = [
     2,
     [worse.work],
     times(0, 0),
-    worse.after(...BEFORE_FIRST_HOP, worker, worse.retry, worse.work, discard, fixCause, nextMessage),
+    worse.after(...BEFORE_FIRST_HOP, worker, worse.retry, worse.work, earlierDiscard, fixCause, nextMessage),
   ),
   scenario('two events that share a rate limit', 1, [worker, worker], once('e1', 'e2'), {
     before: [send('limited'), send('limited', 'e2')],
@@ -264,6 +266,7 @@ export const SCENARIOS: readonly Scenario[] = [
     down.after(),
   ),
   ...CORRECTION_SCENARIOS,
+  ...DISCARD_SCENARIOS,
   scenario('an event that kills its process', 1, [send('deadly')]),
   scenario('a message that kills its process', 1, [send('credit', 'deadly')], once('deadly')),
   scenario('a discard while it is parked', 1, [broken, discard, broken], times(0, 1)),

@@ -32,6 +32,8 @@ export function claimViolations(
     const isInForce = now['operatorPark']?.M?.['claimToken']?.S === now['claimToken']?.S;
     return isInForce ? [] : [`void park: ${writer} parked a row that an earlier message would lift`];
   }
+  if (writer.startsWith('operator discard') && old['status']?.S === 'claimed' && Number(old['leaseUntilMs']?.N) > nowMs)
+    return [`I3: ${writer} ended a live claim`];
   if (writer.startsWith('operator')) return [];
   const id = old['id']?.S ?? '';
   const [before = '', after = ''] = [old['claimToken']?.S, now['claimToken']?.S];

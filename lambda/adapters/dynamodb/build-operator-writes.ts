@@ -8,10 +8,10 @@ import type { InboundEvent } from '../../core/event.ts';
 import { generationAfterClear } from '../../core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord } from '../../core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
-import type { OperatorPark } from '../../core/inbox/row-notes.ts';
+import type { OperatorAction, OperatorPark } from '../../core/inbox/row-notes.ts';
 import { epochMs, toIso } from '../../core/time.ts';
 import { attentionOf, encodeFreshRow } from './inbox-item.ts';
-import { buildNoteUpdate } from './row-notes.ts';
+import { buildNoteUpdate, encodeOperatorPark } from './row-notes.ts';
 
 /**
  * Builds the update that parks a failed row for an operator. The status condition stops the update from overwriting a
@@ -38,6 +38,41 @@ export const buildPark = (
   }),
   ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
 });
+
+/**
+ * Builds the update that discards an unfinished event. The status condition stops it from overwriting the commit of an
+ * attempt whose lease had ended, and the claim token condition from overwriting a claim that has replaced that attempt.
+ * It also replaces the token. Otherwise a worker that had just read the row as parked would still take it over.
+ *
+ * Release 0.4 reads the note as an `events park`, which a waiting redrive lifts. `redrivenAtMs` makes it treat that
+ * redrive as already attempted.
+ */
+export function buildDiscard(table: string, row: InboxRow, action: OperatorAction): UpdateItemCommandInput {
+  const { key, status, operatorPark: park, discard } = row;
+  const token = randomUUID();
+  // These two notes count only with the row's token, and a discard must not change whether it may have been applied.
+  const replaced = park && { park: encodeOperatorPark(park, park.isCurrent ? token : '') };
+  const unsent = row.isUnsent === true ? ', unsentBy = :new' : '';
+  const wasParked = discard?.isCurrent === true ? discard.wasParked : status === 'parked';
+  // DynamoDB rejects a path into a map that does not exist.
+  const schedule = row.lastError === undefined ? '' : ', lastError.nextAttemptAt, lastError.retryUntil';
+  return {
+    TableName: table,
+    Key: encodeItem({ id: key }),
+    UpdateExpression: `SET #status = :parked, attention = :attention, operatorPark = :discard, claimToken = :new, redrivenAtMs = :redrivenAt${unsent} REMOVE expiresAt, leaseUntilMs${schedule}`,
+    ConditionExpression: 'claimToken = :token AND #status = :seen',
+    ExpressionAttributeNames: { '#status': 'status' },
+    ExpressionAttributeValues: encodeItem({
+      ':parked': 'parked',
+      ':attention': attentionOf('parked', key),
+      ':discard': { ...encodeOperatorPark(action, token), discard: { wasParked, ...replaced } },
+      ':redrivenAt': Math.max(action.at, row.redrivenAt ?? 0),
+      ':new': token,
+      ':token': row.claimToken,
+      ':seen': status,
+    }),
+  };
+}
 
 /** Builds the update that clears a row. It keeps the claim token, because the next claim's condition checks it. */
 export function buildClear(table: string, { row }: InboxRecord, entry: HistoryEntry): UpdateItemCommandInput {

@@ -8,7 +8,7 @@ import type { Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { entryHashOf } from '../../core/inbox/inbox-key.ts';
 import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
-import type { OperatorAction, RowNotes } from '../../core/inbox/row-notes.ts';
+import type { OperatorAction, OperatorPark, RowNotes } from '../../core/inbox/row-notes.ts';
 import { topicsAfter } from '../../core/outbox/message-numbers.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import { APPLICATION_REPLACED } from '../../core/repair.ts';
@@ -117,6 +117,7 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
     read: (row) => (row['status'] === 'parked' && row['discardedBy'] === row['claimToken'] ? true : undefined),
   },
   discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time) },
+  discard: { read: discardOf },
   wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },
   clears: { read: (row) => clearsOf(row['history']) },
 };
@@ -185,18 +186,28 @@ function ambiguityOf(row: Fields): RowNotes['ambiguity'] {
 }
 
 /**
- * Reads the record of an operator parking the event. It is current if its claim token equals the row's: parking keeps
- * the token, and every later attempt replaces it.
+ * Reads an operator's action. It is current if its claim token equals the row's, which every later attempt replaces.
  */
+const actionOf = (row: Fields, action: Fields): OperatorPark => ({
+  at: instant(action, 'at'),
+  by: text(action, 'by'),
+  reason: String(action['reason'] ?? ''),
+  isCurrent: row['status'] === 'parked' && action['claimToken'] === row['claimToken'],
+});
+
+/** A discard is stored as an operator's park, so that earlier releases honor it. It contains the park that it replaced. */
 function operatorParkOf(row: Fields): RowNotes['operatorPark'] {
-  if (row['operatorPark'] === undefined) return undefined;
-  const park: Fields = Object(row['operatorPark']);
-  return {
-    at: instant(park, 'at'),
-    by: text(park, 'by'),
-    reason: String(park['reason'] ?? ''),
-    isCurrent: row['status'] === 'parked' && park['claimToken'] === row['claimToken'],
-  };
+  const { discard }: Fields = Object(row['operatorPark']);
+  const park: unknown = discard === undefined ? row['operatorPark'] : Object(discard).park;
+  return park === undefined ? undefined : actionOf(row, Object(park));
+}
+
+function discardOf(row: Fields): RowNotes['discard'] {
+  const stored: Fields = Object(row['operatorPark']);
+  const { discard } = stored;
+  return discard === undefined
+    ? undefined
+    : { ...actionOf(row, stored), wasParked: Object(discard).wasParked === true };
 }
 
 export const encodeOperatorPark = ({ at, by, reason }: OperatorAction, claimToken: string): Fields => ({

@@ -103,6 +103,8 @@ const CLOCK_DIFFERENCE = seconds(10);
  * comes from a new delivery. If the times are too close to tell, the last attempt is repeated once.
  */
 function decideParked(row: InboxRow, message: MessageInfo | undefined): ClaimVerdict {
+  if (message !== undefined && row.discard?.isCurrent === true)
+    return isDiscarded(row, message.receivedAt) ? { kind: 'already-parked' } : RESTART;
   if (message !== undefined && row.operatorPark?.isCurrent === true)
     return liftsOperatorPark(row, row.operatorPark.at, message) ? RESTART : { kind: 'already-parked' };
   if (message === undefined || message.isRedrive || row.failedAt === undefined) return RESTART;
@@ -111,6 +113,13 @@ function decideParked(row: InboxRow, message: MessageInfo | undefined): ClaimVer
   if (later > CLOCK_DIFFERENCE) return RESTART;
   return { kind: 'take-over', attempts: row.attempts, failures: Math.min(row.failures, row.attempts - 1) };
 }
+
+/**
+ * Whether a discard covers the delivery that was received at this time. It covers every copy and redrive of an earlier
+ * delivery. A repair has the time of its event, so only `inbox clear` ends its discard.
+ */
+export const isDiscarded = ({ discard }: InboxRow, receivedAt: EpochMs | undefined): boolean =>
+  discard?.isCurrent === true && (receivedAt ?? 0) <= discard.at;
 
 /**
  * Whether a message may restart an event that an operator parked with `events park`. The message for the event's next

@@ -29,4 +29,5 @@ export const isPossiblyApplied = (row: Row): boolean =>
   (!hasCapability(row.store, 'findsCommits') ||
     row.status !== 'parked' ||
     row.operatorPark?.isCurrent === true ||
+    (row.discard?.isCurrent === true && !row.discard.wasParked) ||
     row.lastError?.name === POSSIBLY_APPLIED);

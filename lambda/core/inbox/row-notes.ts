@@ -23,6 +23,12 @@ export interface OperatorPark extends OperatorAction {
   readonly isCurrent: boolean;
 }
 
+/** The latest `dlq discard` of an event. */
+export interface Discard extends OperatorPark {
+  /** Whether the row was parked before. If not, no attempt has checked whether another store applied the event. */
+  readonly wasParked: boolean;
+}
+
 export interface RowNotes {
   /** Set for an entry of a batch, whose `bodyHash` is that of the whole batch; see `process/mismatch.ts`. */
   readonly entryHash?: string | undefined;
@@ -54,11 +60,12 @@ export interface RowNotes {
   /** Set if `events retry` has ever claimed the row. */
   readonly wasRetried?: true | undefined;
   readonly operatorPark?: OperatorPark | undefined;
+  readonly discard?: Discard | undefined;
   /** Set while an operator has parked a message whose dead letter the consumer has yet to send. */
   readonly hold?: OperatorAction | undefined;
   /** Set while `events retry --messages` has granted an attempt that has not started. */
   readonly isRetryRequested?: true | undefined;
-  /** Set while the row is parked by a discard. */
+  /** Set while a message's row is parked by a discard. An event's row has `discard` instead. */
   readonly isDiscarded?: true | undefined;
   /** A discard covers the copies of a message that were created at or before this time. */
   readonly discardedUpTo?: EpochMs | undefined;

@@ -1,5 +1,6 @@
 /** The functions and the CLI of an earlier release, for tests of a rollback. `record.ts` lists the bundle's exports. */
 import { createRequire } from 'node:module';
+import type { Receiver } from '../../support/receiver.ts';
 
 /**
  * Loads a release's bundle. Declare sources and consumers with its own `defineSources` and `onceConsumer`.
@@ -7,3 +8,13 @@ import { createRequire } from 'node:module';
  */
 export const loadRuntime = (release: '84e760b0') =>
   createRequire(import.meta.url)(`../fixtures/${release}/peers/runtime.mjs`);
+
+export function partsOf({ stage, clock }: Pick<Receiver, 'stage' | 'clock'>) {
+  const telemetry = { eventEnded() {}, messageEnded() {}, attemptMeasured() {}, warn() {} };
+  return { dynamodb: stage.client, clock, telemetry, chance: { token: () => crypto.randomUUID(), random: () => 0.5 } };
+}
+
+export const invocationOf = ({ clock }: Pick<Receiver, 'clock'>) => ({
+  endsAt: clock.now() + 30_000,
+  signal: new AbortController().signal,
+});

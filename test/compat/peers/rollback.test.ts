@@ -8,19 +8,9 @@ import { aStepOfABadRelease } from '../../unit/history/a-bad-release.ts';
 import { aHistory } from '../../unit/history/a-history.ts';
 import { SHOP } from '../../unit/receive/a-receiver.ts';
 import { createApplication, workUntil } from '../backlog/scenario.ts';
-import { loadRuntime } from './previous-runtime.ts';
+import { invocationOf, loadRuntime, partsOf } from './previous-runtime.ts';
 
 const previous = loadRuntime('84e760b0');
-
-function partsOf({ stage, clock }: Pick<Receiver, 'stage' | 'clock'>) {
-  const telemetry = { eventEnded() {}, messageEnded() {}, attemptMeasured() {}, warn() {} };
-  return { dynamodb: stage.client, clock, telemetry, chance: { token: () => crypto.randomUUID(), random: () => 0.5 } };
-}
-
-const invocationOf = ({ clock }: Pick<Receiver, 'clock'>) => ({
-  endsAt: clock.now() + 30_000,
-  signal: new AbortController().signal,
-});
 
 /** The current worker has failed six times on the event `e1`, whose message now hops. */
 async function aHoppingEvent() {

@@ -26,7 +26,7 @@ export async function anOutage(options: { readonly isOff?: boolean } = {}) {
     on: { paid: handle, timed: { handle, retryFor: hours(1) }, locked: { handle, serialize: () => 'one' } },
   };
   const sources = defineSources({
-    app: { ...app, process: 'queued' },
+    app: { ...app, on: { ...app.on, limited: { handle, rateLimit: { perSecond: 0.001 } } }, process: 'queued' },
     inline: app,
     provider: { ...app, on: { paid: handle }, onFailure: 'ask-provider' },
     secret: { ...app, history: false },

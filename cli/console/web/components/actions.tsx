@@ -48,7 +48,8 @@ const TEXTS = {
   discard: {
     verb: 'Discard',
     done: 'Discarded',
-    effect: 'Each event is removed from the dead-letter queue without being applied. It cannot be redriven afterwards.',
+    effect:
+      'Each event is removed from the dead-letter queue without being applied, and its waiting retries and redrives are stopped. It cannot be redriven afterwards.',
   },
 };
 
@@ -184,11 +185,6 @@ export function ActionDialog({
         </label>
       )}
       {kind === 'discard' && queue !== undefined && <p class="notice">The discard of a message is not recorded.</p>}
-      {kind === 'discard' && queue === undefined && !session.hasHistory && (
-        <p class="notice">
-          Without event history, the discard is not recorded and the inbox keeps listing the event as parked.
-        </p>
-      )}
       {decisions.map(({ name, label }) => (
         <label key={name} class="decision">
           <input type="checkbox" name={name} />

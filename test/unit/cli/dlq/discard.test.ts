@@ -96,7 +96,7 @@ describe('dlq discard', () => {
 
     const code = await operator.run('dlq', 'discard', '--all', '--reason', 'test data', '--yes');
 
-    expect([code, ...operator.noted.slice(-4, -1)]).toEqual([
+    expect([code, ...operator.noted.slice(operator.noted.indexOf('100 of 102')).slice(0, 3)]).toEqual([
       2,
       '100 of 102',
       'Interrupted. Run the command again to continue.',

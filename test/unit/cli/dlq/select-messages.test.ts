@@ -63,7 +63,7 @@ describe('an event ID that exists in two sources', () => {
 
     const { code, noted } = await run('discard', '--id', 'evt_1', '--reason', 'test data', '--yes');
 
-    expect([code, noted[noted.length - 2], all()]).toEqual([0, '3 discarded', []]);
+    expect([code, noted.includes('3 discarded'), all()]).toEqual([0, true, []]);
   });
 });
 
