@@ -1,6 +1,7 @@
-import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
-import { buildResetSequence, decodeSequence } from '../../lambda/adapters/dynamodb/sequence-item.ts';
+import { UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { buildResetSequence, decodeSequence, repairSwitchKey } from '../../lambda/adapters/dynamodb/sequence-item.ts';
 import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
+import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import type { SequenceReset, SequenceRow } from '../../lambda/core/inbox/sequence.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
@@ -12,6 +13,12 @@ export type OperatorSequences = ReturnType<typeof createOperatorSequences>;
  */
 const REPAIRS_KEY = { resource: { S: 'repairs:#sources' } };
 
+/** Who stopped a repair, and when (ISO 8601). */
+interface RepairStop {
+  readonly by: string;
+  readonly at: string;
+}
+
 /** The sequences table. Every method throws a UserError on failure. */
 export function createOperatorSequences(table: DynamoTable) {
   const { ask, get } = createOperatorTable(table);
@@ -19,19 +26,32 @@ export function createOperatorSequences(table: DynamoTable) {
     const item = await get({ resource: { S: key } }, true);
     return item && decodeSequence(item);
   }
+  async function update(input: Omit<UpdateItemCommandInput, 'TableName'>): Promise<void> {
+    await ask('UpdateItem', () => table.client.send(new UpdateItemCommand({ TableName: table.table, ...input })));
+  }
   return {
     read,
     repairSources: async (): Promise<readonly string[]> =>
       (await get(REPAIRS_KEY, true))?.['sources']?.SS?.toSorted() ?? [],
-    async addRepairSources(sources: readonly string[]): Promise<void> {
-      const command = new UpdateItemCommand({
-        TableName: table.table,
+    addRepairSources: (sources: readonly string[]): Promise<void> =>
+      update({
         Key: REPAIRS_KEY,
         UpdateExpression: 'ADD sources :sources',
         ExpressionAttributeValues: { ':sources': { SS: [...sources] } },
-      });
-      await ask('UpdateItem', () => table.client.send(command));
+      }),
+    async readRepairStop(name: string): Promise<RepairStop | undefined> {
+      const stop = (await get(repairSwitchKey(name), true))?.['stopped']?.M;
+      return stop && { by: stop['by']?.S ?? '', at: stop['at']?.S ?? '' };
     },
+    /** A repeated stop keeps the first one's name and time. */
+    stopRepair: (name: string, stop: RepairStop): Promise<void> =>
+      update({
+        Key: repairSwitchKey(name),
+        UpdateExpression: 'SET stopped = if_not_exists(stopped, :stop)',
+        ExpressionAttributeValues: encodeItem({ ':stop': { ...stop } }),
+      }),
+    resumeRepair: (name: string): Promise<void> =>
+      update({ Key: repairSwitchKey(name), UpdateExpression: 'REMOVE stopped' }),
     /** Returns false if the row has changed since it was `seen`. */
     reset: (key: string, seen: SequenceRow | undefined, reset: SequenceReset): Promise<boolean> =>
       ask('UpdateItem', async () => {

@@ -177,6 +177,7 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
   'retry-later-too-long': true,
   'retry-period-ended': true,
   'stale-read': true,
+  stopped: true,
   unconfirmed: true,
   'unknown-source': true,
   unreadable: true,

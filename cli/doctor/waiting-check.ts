@@ -2,7 +2,7 @@ import { METRICS } from '../../lambda/contract.ts';
 import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { LONGEST_SLOT_WAIT } from '../../lambda/core/queue/wait-state.ts';
-import { originalSource } from '../../lambda/core/repair.ts';
+import { originalSource, STOPPED } from '../../lambda/core/repair.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import type { SlotWait } from '../aws/slot-waits.ts';
 import { describeAge } from '../base/describe-age.ts';
@@ -41,8 +41,11 @@ export async function checkWaiting(
   ]);
   const waitingOf = groupBy(sample, (event) => summaryOf(event).source);
   // Parked events are checked too, because a handler that throws `Permanent` for every event leaves no event waiting.
+  const parked = rows.flatMap((listed) =>
+    listed.kind === 'row' && listed.record.row.status === 'parked' ? [listed.record] : [],
+  );
   const parkedOf = groupBy(
-    rows.flatMap((listed) => (listed.kind === 'row' && listed.record.row.status === 'parked' ? [listed.record] : [])),
+    parked.filter((each) => !isStoppedRepair(each)),
     ({ row }) => row.source,
   );
 
@@ -65,9 +68,24 @@ export async function checkWaiting(
   }
   return [
     ...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]),
+    ...checkStopped(parked),
     ...slotWaits.map((each) => checkSlots(each, now)),
     ...(await checkDatabase(sample, recentStart)),
   ];
+}
+
+const isStoppedRepair = ({ lastError }: InboxRecord): boolean => lastError?.name === STOPPED.error.name;
+
+/** An operator stopped these repairs, so they are no outage. They remain to be discarded or redriven. */
+function checkStopped(parked: readonly InboxRecord[]): readonly Finding[] {
+  const stopped = parked.filter((each) => isStoppedRepair(each) && each.row.isDiscarded !== true);
+  return [...groupBy(stopped, ({ row }) => row.source)].map(([source, { length }]) => {
+    const discard = suggestInResult(`dlq discard --source ${source} --because stopped --reason TEXT`);
+    return warn(
+      `stopped ${source}`,
+      `at least ${plural(length, 'repair')} parked as stopped. If the repair was wrong, run: ${discard}`,
+    );
+  });
 }
 
 /** Waiting for a slot is intended, unless it lasts so long that events are parked. */

@@ -72,6 +72,8 @@ export interface BulkPlan<Event extends KnownEvent> {
   readonly warning?: { readonly appliesTo: (event: Event) => boolean; readonly describe: (count: number) => string };
   /** What the operator must know before confirming. */
   readonly consequences?: readonly string[];
+  /** Printed after the summary of an interrupted run. */
+  readonly ifInterrupted?: string;
   /** Describes the previewed events that were no longer selected when their turn came. */
   readonly missed: Skip;
 }
@@ -85,10 +87,11 @@ export interface BulkOptions extends TargetOptions {
 
 /** Previews the selected events, asks for confirmation and acts on them. */
 export async function previewAndRun<Event extends KnownEvent>(
-  { verb, kind, selection, explainNoMatch, explanation, act, warning, consequences = [], missed }: BulkPlan<Event>,
+  plan: BulkPlan<Event>,
   options: BulkOptions,
   context: Context,
 ): Promise<ExitCode> {
+  const { verb, selection, explainNoMatch, explanation, warning, consequences = [], missed } = plan;
   const { terminal } = context;
   const { limit = Number.POSITIVE_INFINITY } = options;
   const skipped = new Map<string, number>();
@@ -117,7 +120,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   for (const line of consequences) terminal.note(`- ${line}`);
   await confirm(terminal, `${verb} ${countOf(total)}?`, options.yes === true);
 
-  const { code, done } = await actOnEvents({ kind, act, total }, selection(), options, context);
+  const { code, done } = await actOnEvents({ ...plan, total }, selection(), options, context);
   if (code !== EXIT.done) return code;
   if (done < total) terminal.note(`${missed.why}: ${countOf(total - done)}.`);
   return isComplete && (done === total || missed.isExpected === true) ? EXIT.done : EXIT.unexpected;
@@ -127,7 +130,12 @@ export const previewLine = (event: KnownEvent): string => summaryAsLine(summaryO
 
 /** Acts on the candidates that are not skipped, in order, until it has succeeded for `total` of them. */
 export async function actOnEvents<Event extends KnownEvent>(
-  { kind, act, total }: Pick<BulkPlan<Event>, 'kind' | 'act'> & { readonly total: number },
+  {
+    kind,
+    act,
+    ifInterrupted,
+    total,
+  }: Pick<BulkPlan<Event>, 'kind' | 'act' | 'ifInterrupted'> & { readonly total: number },
   candidates: ReturnType<Selection<Event>>,
   { json, rate }: BulkOptions,
   context: Context,
@@ -157,5 +165,6 @@ export async function actOnEvents<Event extends KnownEvent>(
     }
     return isExhausted ? 'finished' : 'interrupted';
   });
+  if (result === 'interrupted' && ifInterrupted !== undefined) context.terminal.note(ifInterrupted);
   return { code: result === 'finished' && !hasSkipped ? EXIT.done : EXIT.unexpected, done };
 }

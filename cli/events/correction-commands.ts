@@ -25,7 +25,7 @@ import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { DEFAULT_RATE } from '../toolkit/pace.ts';
 import { selectionOf } from './bulk.ts';
 import { hasFilter, withApplicationOptions, withFilterOptions } from './filter-options.ts';
-import { repair } from './repair-command.ts';
+import { type RepairOptions, repair } from './repair-command.ts';
 import { checkReplay, replayEvent, replaySelected } from './replay.ts';
 import { type CorrectionOptions, openCorrection, runCorrection } from './run-correction.ts';
 import { selectReplayable } from './select-replayable.ts';
@@ -48,9 +48,11 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
       "Queues one of a source's `repairs` for each selected event, oldest first. The events are not applied again.",
     )
     .argument('<name>', "the repair's key in `repairs`")
+    .addOption(new Option('--stop', 'park every repair of this name that has not started').conflicts('resume'))
+    .option('--resume', 'allow a stopped repair to run again')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', REPAIR_HELP)
-    .action(async (name: string, options: CorrectionOptions) => end(await repair(name, options, context)));
+    .action(async (name: string, options: RepairOptions) => end(await repair(name, options, context)));
 
   withAuditOptions(withOptionalEventArguments(add('replay')))
     .summary('apply events again')
@@ -132,11 +134,14 @@ const REPAIR_HELP = `
 ${SELECTION}
 Each event gets a repair once, even if you interrupt or repeat the command. To follow the repairs, list the events of
 the source repair:NAME:SOURCE. The command needs the policy in the stack output HistoryPayloadPolicyArn.
+
+Ctrl-C ends only the queueing. --stop also stops what is queued, but leaves the repairs that were applied.
 ${EXIT_CODES}
 
 Examples:
   npx oncehook events repair tenfold-credit --source stripe --release 3f9a1c --stack Webhooks
-  npx oncehook events list --source repair:tenfold-credit:stripe --status parked`;
+  npx oncehook events list --source repair:tenfold-credit:stripe --status parked
+  npx oncehook events repair tenfold-credit --stop`;
 
 const REPLAY_HELP = `
 A replay repeats every write. To correct wrong writes, use \`events repair\`. To hurry an event that is waiting for a

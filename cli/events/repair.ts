@@ -14,13 +14,14 @@ import { repairKey, repairSource, toRepairEnvelope } from '../../lambda/core/rep
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type KnownEvent, type RecordedEvent, splitKey, statusOf } from '../records/event-summary.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
 import { readRepairs } from '../records/find-repairs.ts';
 import type { EventFilter } from '../records/search-history.ts';
 import { markQueued } from '../records/update-record.ts';
 import type { Candidate, Skip } from './bulk.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
+import { suggestRedriveStopped } from './stop-repair.ts';
 
 /** A deployed repair. */
 export interface Repair {
@@ -61,6 +62,8 @@ function skipOfRepair(repair: KnownEvent | undefined): Skip | undefined {
     case 'discarded':
       return { why: 'their repair was discarded', isExpected: true, countsAs: 'left out' };
     case 'parked':
+      if (repair.record?.parkReason === 'stopped')
+        return { why: `their repair was stopped. To run it: ${suggestRedriveStopped(summaryOf(repair).source)}` };
       return { why: `their repair is parked. See why with: ${suggest('dlq list')}` };
     default:
       return repair.inbox === undefined || repair.inbox.row.status === 'cleared'

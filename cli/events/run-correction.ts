@@ -1,3 +1,4 @@
+/** What `events repair` and `events replay` with filters share: opening a selection, and acting on it. */
 import type { Sources } from '../../lambda/authoring/source.ts';
 import { suggest } from '../base/suggest.ts';
 import { isStopped } from '../pause/pause.ts';
@@ -30,7 +31,9 @@ export async function openCorrection(options: CorrectionOptions, context: Contex
 }
 
 export async function runCorrection(
-  plan: Pick<BulkPlan<RecordedEvent>, 'selection' | 'act' | 'consequences'> & { readonly verb: 'Repair' | 'Replay' },
+  plan: Pick<BulkPlan<RecordedEvent>, 'selection' | 'act' | 'consequences' | 'ifInterrupted'> & {
+    readonly verb: 'Repair' | 'Replay';
+  },
   { services, sources, ...watched }: Opened,
   options: CorrectionOptions,
   context: Context,

@@ -48,6 +48,8 @@ export type ParkReason =
   | 'not-sent'
   /** It is a repair, and a replay has replaced the application that it corrects. */
   | 'replaced'
+  /** It is a repair that an operator has stopped. */
+  | 'stopped'
   /** It waited for the slots of its rate limit for seven days. */
   | 'rate-limited'
   /** An operator ran `events park`. */

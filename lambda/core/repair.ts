@@ -21,6 +21,15 @@ const CORRECTS_HEADER = 'oncehook:corrects';
 /** The error name of a repair that is parked as `replaced`. */
 export const APPLICATION_REPLACED = 'ApplicationReplaced';
 
+/** How a repair is parked while `events repair --stop` is in force. */
+export const STOPPED = {
+  reason: 'stopped',
+  error: {
+    name: 'RepairStopped',
+    message: 'an operator stopped this repair. Discard it, or resume the repair and redrive it',
+  },
+} as const;
+
 export const repairSource = (name: string, source: string): string => `repair:${name}:${source}`;
 
 /** The name of the repair that a pseudo-source stands for, or `undefined` for any other source. */

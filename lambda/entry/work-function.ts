@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { createRateBuckets } from '../adapters/dynamodb/rate-buckets.ts';
 import { isHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
@@ -27,6 +28,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
   const history = createHistory(config, parts, 'work');
   // No caller waits for a response, so the worker does not wait for a concurrent attempt: SQS redelivers the message.
   const apply = createApply({ ...config, joinMs: 0 }, parts);
+  const tables = { inbox: config.inboxTable, outbox: undefined, sequences: config.sequencesTable };
   const deps: WorkDeps = {
     sources: withRepairs(sources),
     telemetry,
@@ -42,6 +44,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     admit:
       parts.admit ??
       createAdmit({ clock, chance, telemetry, buckets: createRateBuckets(parts.dynamodb, config.inboxTable) }),
+    isRepairStopped: createInboxStore(parts.dynamodb, tables).isRepairStopped,
     processEvent: history?.wrap(apply) ?? apply,
     omitDiscarded: history?.omitDiscarded,
     ...(history !== undefined && { recordOutcomes: history.recordOutcomes, onUnclaimed: history.onUnclaimed }),

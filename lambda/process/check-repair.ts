@@ -1,16 +1,26 @@
 /**
- * Keeps a repair from correcting an application that a replay has replaced.
+ * Keeps a repair from running after an operator has stopped it, or a replay has replaced the application that it corrects.
  *
- * The two may commit to different stores, so no single transaction can check both. Instead each writes its own inbox row
+ * A repair and a replay may commit to different stores, so no single transaction can check both. Instead each writes its own inbox row
  * before it reads the other's, so at least one of them sees the other:
  * - A repair claims its row, and then reads the event's. It parks if that row was cleared or claimed again.
  * - A replay starts from a cleared row, and then reads the rows of the event's repairs. It waits while one is claimed,
  *   even if that lease has ended, because a frozen attempt can commit until its claim is taken over.
  *
  * So a repair either commits before the replay's handler starts, or never.
+ *
+ * Stopping works the same way. A repair claims its row, and then reads the switch. The operator sets the switch, and then
+ * reads the rows. So a repair that is neither claimed nor applied at that point does not start until it is resumed.
  */
 import { inboxKey } from '../core/inbox/inbox-key.ts';
-import { APPLICATION_REPLACED, correctedToken, isRepairSource, originalSource, repairKey } from '../core/repair.ts';
+import {
+  APPLICATION_REPLACED,
+  correctedToken,
+  originalSource,
+  repairKey,
+  repairNameOf,
+  STOPPED,
+} from '../core/repair.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import { retrySoon, type Verdict } from './verdict.ts';
@@ -30,12 +40,15 @@ const EXPIRED = {
 export async function checkRepair({ deps, rule, claim, context, invocation }: Attempt): Promise<Verdict | undefined> {
   const { event, notes } = claim;
   const read = (key: string) => retryWrite(deps, invocation, () => deps.inbox.read(key));
-  if (isRepairSource(event.source)) {
+  const repair = repairNameOf(event.source);
+  if (repair !== undefined) {
     const row = await read(inboxKey(originalSource(event.source), event.eventId));
     // Once the event's row has expired, only an earlier attempt can tell of a replay.
     const isReplaced =
       row === undefined ? notes.wasReplaced : row.status !== 'processed' || row.claimToken !== correctedToken(event);
     if (isReplaced === true) return { kind: 'park', reason: 'replaced', error: REPLACED };
+    if (await retryWrite(deps, invocation, () => deps.inbox.isRepairStopped(repair)))
+      return { kind: 'park', ...STOPPED };
     return row === undefined && context.force !== true
       ? { kind: 'park', reason: 'expired', error: EXPIRED }
       : undefined;

@@ -21,7 +21,7 @@ import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { ruleFor } from '../receive/rule-for.ts';
 import type { Work, WorkDeps } from './work.ts';
 
-export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window' | 'admit'> {
+export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window' | 'admit' | 'isRepairStopped'> {
   /** Reads an event from history. Absent when history is off. */
   readonly load: ((key: string) => Promise<Envelope | undefined>) | undefined;
 }

@@ -25,6 +25,7 @@ import { type Envelope, type QueuedEnvelope, toDeadLetter, toEnvelope } from '..
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { lineageOf } from '../core/queue/wait-state.ts';
+import { repairNameOf, STOPPED } from '../core/repair.ts';
 import { between, type EpochMs, hours, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
@@ -51,6 +52,7 @@ export interface WorkDeps
   readonly visibility: MessageVisibility;
   readonly recoveries: Recoveries;
   readonly admit: Admit;
+  readonly isRepairStopped: (name: string) => Promise<boolean>;
   readonly clock: Clock;
   readonly chance: Chance;
   readonly telemetry: Telemetry;
@@ -175,6 +177,10 @@ async function workOn(
   );
   switch (opened.kind) {
     case 'event': {
+      // A stopped repair takes no token. It is then parked even if the repair is resumed before its claim.
+      const repair = limit && repairNameOf(envelope.source);
+      if (repair !== undefined && (await deps.isRepairStopped(repair)))
+        return await deps.processEvent(opened.event, { ...context, parkAs: STOPPED }, invocation);
       const admission = limit && (await deps.admit(limit, opened.event, { message, envelope }, invocation));
       if (admission?.kind === 'reserved') return admission;
       const parkAs = admission?.kind === 'overdue' ? OVERDUE : undefined;

@@ -15,6 +15,7 @@ export const PARK_REASONS: Readonly<Record<string, string>> = {
   'ambiguous-id': 'May duplicate an event stored under another ID',
   'stale-read': 'An item changed after a step had used it',
   replaced: 'A replay replaced the writes that this repair corrects',
+  stopped: 'An operator stopped this repair',
   unconfirmed: 'Got a 2xx response that db.route did not confirm',
   'not-sent': 'Never sent, because the route was unavailable for a day',
   'possibly-applied': 'May already be applied in PostgreSQL or by the application',

@@ -30,7 +30,7 @@ import {
 import { type HoldRequest, holdSequences } from './hold-sequences.ts';
 import { decodeRow } from './inbox-item.ts';
 import { itemOf, type SendCommit, sendTransaction, sendUpdate } from './send-commit.ts';
-import { buildAddRelated, buildAdvanceSequence, decodeSequence, relatedKey } from './sequence-item.ts';
+import { buildAddRelated, buildAdvanceSequence, decodeSequence, relatedKey, repairSwitchKey } from './sequence-item.ts';
 import { isConditionFailed, isTransactionConflict, nameOf, translateError } from './translate-error.ts';
 import type { WireItem } from './wire-item.ts';
 
@@ -145,6 +145,9 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     /** Reads the other sources that have reported the same change as this source (twin events). */
     readRelated: async (source: string): Promise<readonly string[]> =>
       (await get(tables.sequences, relatedKey(source)))?.['relatedSources']?.SS ?? [],
+    /** Strongly consistent. It must not be cached; see `process/check-repair.ts`. */
+    isRepairStopped: async (name: string): Promise<boolean> =>
+      (await get(tables.sequences, repairSwitchKey(name)))?.['stopped'] !== undefined,
     addRelated: (source: string, other: string) => updateSequences(buildAddRelated(tables.sequences, source, other)),
     /**
      * Records the deadline until which an event that only the default order scope rejects is postponed to wait for its

@@ -70,3 +70,6 @@ export function decodeSequence({ v, lastSequence, eventId, resets }: WireItem): 
   }
   throw new OncehookError('ROW_UNREADABLE', `a sequence row is not in format version ${VERSION}`, { retryable: false });
 }
+
+/** The key of the item that has the attribute `stopped` while a repair is stopped. No source name contains a colon. */
+export const repairSwitchKey = (name: string): WireItem => ({ resource: { S: `repair:#${name}` } });
