@@ -80,6 +80,7 @@ SQS hides the messages from other operators while this command runs.`;
 
 const LIST_HELP = `${VISIBILITY_NOTE}
 The reason "receives" means that SQS dead-lettered the message after too many receives.
+--source also lists the repairs of that source. To redrive or discard them, pass --source repair:NAME:SOURCE.
 
 Exit codes:
   0  success

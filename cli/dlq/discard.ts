@@ -15,6 +15,7 @@ import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { findWaiting, RUNNING, warningOf, waysBack } from './explain-discard.ts';
 import { findHeldSequences } from './held-sequences.ts';
 import type { HeldMessages } from './hold-messages.ts';
+import { withLeftOutRepairs } from './left-out-repairs.ts';
 import { openDlq } from './open-dlq.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import { type DiscardResult, recordDiscard } from './record-discard.ts';
@@ -141,6 +142,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const { terminal, clock } = context;
   const { queue: name, reason } = options;
   requireChoice(options);
+  const [choice, noteRepairs] = withLeftOutRepairs('discard', options);
   const by = options.by ?? context.operatorName();
   requireAuditInfo({ by, reason });
   const { hold, ...services } = await openDlq(options, context, 'write');
@@ -184,9 +186,10 @@ export async function discard(options: DiscardOptions, context: Context): Promis
       advance(total);
     };
     await hold(CONFIRM_VISIBILITY_TIMEOUT, async (held, interruption) => {
-      chosen = await discardDeadLetters({ clock, interruption, confirm: ask, record, onResult }, held, options);
+      chosen = await discardDeadLetters({ clock, interruption, confirm: ask, record, onResult }, held, choice);
       missed = held.missed();
     });
+    noteRepairs(terminal);
     if (chosen.length === 0 && missed === undefined) {
       await pointToWaiting(services, options, terminal);
       explainNoMatch(services.deployment, options, terminal);

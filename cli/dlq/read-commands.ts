@@ -40,7 +40,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   let listed = 0;
   let missed: string | undefined;
   const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
-    for await (const deadLetters of listDeadLetters(held, options)) {
+    for await (const deadLetters of listDeadLetters(held, { ...options, withRepairs: true })) {
       const errors = await consumerErrors(services, deadLetters, terminal);
       for (const deadLetter of deadLetters.slice(0, max - listed)) {
         const error = errors.get(deadLetter.identity);

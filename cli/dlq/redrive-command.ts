@@ -5,6 +5,7 @@ import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
+import { withLeftOutRepairs } from './left-out-repairs.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { describeOutcome, type RedriveOutcome, type RedriveSelection, redriveDeadLetters } from './redrive.ts';
@@ -28,6 +29,7 @@ const SUMMARIES: Readonly<Record<RedriveOutcome['kind'], string>> = {
 export async function redrive(options: RedriveOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   requireChoice(options);
+  const [choice, noteRepairs] = withLeftOutRepairs('redrive', options);
   const { deployment, dlq, hold, ...services } = await openDlq(options, context, 'write');
   const queue = await deployment.queue(options.queue);
   const window =
@@ -66,11 +68,12 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
       advance(`about ${Math.max(depth, done)}`);
     };
     const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
-      await redriveDeadLetters({ ...services, queue, window, pace, interruption, onOutcome }, held, options);
+      await redriveDeadLetters({ ...services, queue, window, pace, interruption, onOutcome }, held, choice);
       // Once the event of `--id` is redriven, a missed message of it is only a duplicate.
       if (options.id === undefined) missed = held.missed();
       return interruption.aborted;
     });
+    noteRepairs(terminal);
     if (wasInterrupted) return 'interrupted';
     if (done === 0 && missed === undefined) {
       await pointToWaiting({ ...services, deployment }, options, terminal);

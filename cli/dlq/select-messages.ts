@@ -6,6 +6,7 @@
 
 import { eventOfMessage, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
@@ -26,6 +27,10 @@ import { type DeadLetter, type DlqName, readDeadLetter } from './read-dead-lette
 export interface DlqFilter {
   readonly queue: DlqName;
   readonly source?: string;
+  /** Whether `source` also covers the repairs of that source. */
+  readonly withRepairs?: true;
+  /** Called for each message that would match with `withRepairs`. */
+  readonly onRepair?: (deadLetter: DeadLetter) => void;
   /** An event's type, or the topic of an outbox message. */
   readonly type?: string;
   /** The park reason, as `dlq list` shows it. */
@@ -68,9 +73,14 @@ export function requireChoice(options: ChoiceOptions): void {
   }
 }
 
-const matchesFilter = ({ identity, types, reason }: DeadLetter, { source, type, because, keys }: DlqFilter): boolean =>
+const matchesFilter = (
+  { identity, types, reason }: DeadLetter,
+  { source, withRepairs, type, because, keys }: DlqFilter,
+): boolean =>
   (keys === undefined || keys.has(identity)) &&
-  (source === undefined || identity.startsWith(inboxKey(source, ''))) &&
+  (source === undefined ||
+    identity.startsWith(inboxKey(source, '')) ||
+    (withRepairs === true && originalSource(splitKey(identity).source) === source)) &&
   (type === undefined || types.some((each) => matchesType(type, each))) &&
   (because === undefined || reason === because);
 
@@ -93,6 +103,9 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
         type: types[0],
         reason,
       });
+    for (const each of read)
+      if (!matchesFilter(each, filter) && matchesFilter(each, { ...filter, withRepairs: true }))
+        filter.onRepair?.(each);
     hasExact ||= read.some(({ types }) => types.some((each) => matchesType(type, each)));
     if (cleaned !== type) fallback.push(read.filter((each) => matchesFilter(each, { ...filter, type: cleaned })));
     yield read.filter((each) => matchesFilter(each, filter));
@@ -133,6 +146,10 @@ export async function findDeadLetters(
     `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs. Nothing was changed.`,
   );
 }
+
+/** Whether `--id` can select the message. */
+export const matchesId = (deadLetter: DeadLetter, id: string): boolean =>
+  isNamed(deadLetter, id) || hasPart(deadLetter, id);
 
 /** Whether `id` is the message's `<source>#<event ID>`, outbox ID or SQS message ID. */
 const isNamed = (deadLetter: DeadLetter, id: string): boolean =>

@@ -244,6 +244,38 @@ describe('a parked repair', () => {
     return h;
   }
 
+  it("is listed under its event's source", async () => {
+    const h = await parkedRepairs();
+    await h.deliver('e1', 'broken');
+
+    expect(await h.json('dlq list --source ledger')).toMatchObject([{ source: REPAIRS }, { source: REPAIRS }]);
+  });
+
+  it.each([
+    ['redrive', '', 0, '2 parked repairs', ''],
+    ['redrive', ' --id b1', 1, '1 parked repair', ' --id b1'],
+    [
+      'discard',
+      ' --reason wrong --because permanent --yes',
+      0,
+      '2 parked repairs',
+      ' --because permanent --reason wrong',
+    ],
+  ])(
+    "is left by dlq %s%s for its event's source, which prints the command for it",
+    async (verb, more, exit, count, kept) => {
+      const h = await parkedRepairs();
+
+      const { code, notes } = await h.run(`dlq ${verb} --source ledger${more}`);
+
+      const command = `dlq ${verb} --source ${REPAIRS}${kept}`;
+      expect([code, h.parked().length]).toEqual([exit, 2]);
+      expect(notes).toContain(`Left out: ${count}. To include repairs, run: npx oncehook ${command}`);
+      expect((await h.run(command, '--yes')).code).toBe(0);
+      expect(h.parked()).toHaveLength(kept.includes('--id') ? 1 : 0);
+    },
+  );
+
   it('is not applied by a waiting redrive once it is discarded, and the command says how to run it after all', async () => {
     const h = await parkedRepairs();
     const spare = h.queues.messages(DEAD_LETTERS)[0]?.body ?? '';
