@@ -44,7 +44,7 @@ export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
   readonly telemetry: Telemetry;
   readonly sqs: Pick<SQSClient, 'send'>;
   readonly bodies: BodyStore;
-  /** Replaces the worker's own memory for early retries. */
+  /** Replaces the function's own memory for early retries. */
   readonly recoveries?: Recoveries;
   /** Replaces the check of rate limits. */
   readonly admit?: Admit | undefined;
@@ -56,7 +56,7 @@ export interface ReceiveParts extends WorkParts {
   readonly exchange: Exchange;
 }
 
-export interface ConsumeParts extends ApplyParts {
+export interface ConsumeParts extends ApplyParts, Pick<WorkParts, 'recoveries'> {
   readonly consumer: Consumer;
   readonly telemetry: ConsumerTelemetry;
   readonly sqs: Pick<SQSClient, 'send'>;

@@ -7,7 +7,8 @@
  *
  * A message is deleted only when it is finished or dead-lettered. Otherwise it stays in the queue, which keeps a FIFO
  * group in order. Attempts are counted on the inbox row, and delays are paced so that the SQS receive limit is only a
- * backstop.
+ * backstop. A waiting message returns at intervals (`next-return.ts`), and its row says what to do with it
+ * (`core/inbox/message-verdict.ts`).
  *
  * After a crash:
  * - before the commit: the message reappears after the visibility timeout, by which time the lease has expired;
@@ -24,14 +25,16 @@ import { isOncehookError } from '../core/errors.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Chance, Clock, ConsumerTelemetry, Invocation } from '../core/ports.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
-import { between, days, milliseconds, plus } from '../core/time.ts';
+import { between, type DurationMs, days, milliseconds, plus } from '../core/time.ts';
 import { LEASE_MARGIN } from '../process/claim.ts';
 import type { EventContext } from '../process/event-context.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
+import { NO_RECOVERIES, type Recoveries } from '../work/early-retry.ts';
 import { type BatchResponse, processBatch } from '../work/process-batch.ts';
 import { messageRule } from './message-rule.ts';
+import { nextReturn } from './next-return.ts';
 import { type ReadMessage, readMessage } from './read-message.ts';
 
 /** Attempts after which a message is parked. With `retryFor`, only crashes count. */
@@ -54,6 +57,8 @@ export interface ConsumeDeps {
   readonly clock: Pick<Clock, 'now'>;
   readonly chance: Pick<Chance, 'random'>;
   readonly telemetry: ConsumerTelemetry;
+  /** With `NO_RECOVERIES`, a message also returns only when it is due. */
+  readonly recoveries: Recoveries;
 }
 
 /** Processes a batch of messages sequentially, keeping FIFO groups in order. */
@@ -64,11 +69,16 @@ export const consumeBatch = (
 ): Promise<BatchResponse> =>
   processBatch(
     messages,
-    (message) => consume(deps, message, invocation),
+    (message) => consume(deps, message, messages, invocation),
     (message) => deps.visibility.hide(message, milliseconds(0)),
   );
 
-async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Invocation): Promise<MessageOutcome> {
+async function consume(
+  deps: ConsumeDeps,
+  message: QueueMessage,
+  batch: readonly QueueMessage[],
+  invocation: Invocation,
+): Promise<MessageOutcome> {
   const read = readMessage(message);
   if (read.kind === 'unreadable') {
     deps.telemetry.warn('a message of the outbox queue cannot be read', {
@@ -81,6 +91,15 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
   const startedAt = deps.clock.now();
   const context = contextOf(deps, message, read, invocation);
   const outcome = await deps.processEvent(read.event, context, invocation);
+  const wait = async (left: DurationMs, isFirst: boolean): Promise<MessageOutcome> => {
+    const whole = { message, batch, retryFor: context.rule?.retryFor, left, isFirst };
+    await deps.visibility.hide(message, deps.recoveries === NO_RECOVERIES ? left : nextReturn(deps.chance, whole));
+    return 'keep';
+  };
+  if (outcome.kind === 'in-progress' && outcome.scheduledAt !== undefined)
+    return wait(between(deps.clock.now(), outcome.scheduledAt), false);
+
+  deps.recoveries.observe(context.rule, outcome, deps.clock.now(), read.name.topic);
   deps.telemetry.messageEnded(read.name, outcome, between(startedAt, deps.clock.now()));
   await reportOutcomes(deps, deps.consumer.onOutcome, [{ event: read.event, outcome }], invocation);
 
@@ -88,8 +107,8 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
   if (cause === undefined) return 'done';
   const now = deps.clock.now();
   if (between(message.sentAt ?? now, now) > MAX_MESSAGE_AGE) return deadLetter(deps, message);
-  await deps.visibility.hide(message, retryDelay({ ...deps, retryAfterSeconds: RETRY_AFTER_SECONDS }, context, cause));
-  return 'keep';
+  const delay = retryDelay({ ...deps, retryAfterSeconds: RETRY_AFTER_SECONDS }, context, cause);
+  return wait(delay, cause.kind === 'failed' || cause.kind === 'retry-later');
 }
 
 /** Moves a message to the dead-letter queue, as SQS would at its receive limit, without changing the inbox. */
@@ -103,24 +122,32 @@ async function deadLetter(deps: ConsumeDeps, message: QueueMessage): Promise<Mes
   }
 }
 
-const contextOf = (
+function contextOf(
   deps: ConsumeDeps,
   message: QueueMessage,
-  { name, force }: Extract<ReadMessage, { readonly kind: 'read' }>,
+  { name, event, force }: Extract<ReadMessage, { readonly kind: 'read' }>,
   { endsAt }: Invocation,
-): EventContext => ({
-  rule: messageRule(deps.consumer.handle, name, deps.consumer),
-  deadline: undefined,
-  olderThanWindow: force ? 'process' : 'park',
-  // A message cannot be changed to record when it was first postponed, so its first receive is used as a lower bound.
-  postponedSince: message.firstReceivedAt,
-  message:
-    message.sentAt === undefined || message.attributes['reason'] === undefined
-      ? undefined
-      : { sentAt: message.sentAt, isRedrive: true },
-  caller: { kind: 'consumer', receives: message.receives, leaseUntil: plus(endsAt, LEASE_MARGIN) },
-  park: (reason) => deps.deadLetters.send(message, reason),
-});
+): EventContext {
+  const rule = messageRule(deps.consumer.handle, name, deps.consumer);
+  const redrivenAt = message.attributes['reason'] === undefined ? undefined : message.sentAt;
+  return {
+    rule,
+    deadline: undefined,
+    olderThanWindow: force ? 'process' : 'park',
+    // A message cannot be changed to record when it was first postponed, so its first receive is used as a lower bound.
+    postponedSince: message.firstReceivedAt,
+    message: redrivenAt === undefined ? undefined : { sentAt: redrivenAt, isRedrive: true },
+    copy: {
+      createdAt: event.occurredAt ?? event.receivedAt,
+      bodyHash: event.bodyHash,
+      redrivenAt,
+      isReturn: message.receives > 1,
+      allowsEarly: (early) => deps.recoveries.allowsEarly(rule, early, deps.clock.now(), name.topic),
+    },
+    caller: { kind: 'consumer', receives: message.receives, leaseUntil: plus(endsAt, LEASE_MARGIN) },
+    park: (reason) => deps.deadLetters.send(message, reason),
+  };
+}
 
 /** Returns why the message must be retried, or `undefined` if it is finished. */
 function retryCauseOf(outcome: EventOutcome): RetryCause | undefined {

@@ -4,6 +4,7 @@ import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import { consumeBatch, MAX_ATTEMPTS, RETRY_AFTER_SECONDS } from '../consume/consume.ts';
 import type { Environment } from '../environment.ts';
 import type { ConsumeParts, Serve } from '../function-parts.ts';
+import { createRecoveries } from '../work/early-retry.ts';
 import type { BatchResponse } from '../work/process-batch.ts';
 import { readMessages } from '../work/read-messages.ts';
 import { createApply } from './apply.ts';
@@ -22,6 +23,7 @@ export function createConsumeFunction(config: Environment<'consume'>, parts: Con
     telemetry,
     clock,
     chance,
+    recoveries: parts.recoveries ?? createRecoveries(),
     deadLetters: createOutboxDeadLetters(sqs, { url: config.outboxDlqUrl, isFifo: config.outboxFifo }),
     visibility: createMessageVisibility(sqs, config.outboxQueueUrl, telemetry),
     processEvent: createApply(

@@ -42,6 +42,8 @@ const LONGEST_WAIT = seconds(1);
  */
 const LONGEST_RERUNNING = seconds(10);
 
+const HELD = { name: 'Held', message: 'an operator parked the message before any attempt had failed' };
+
 /** An attempt in progress. `claim` is replaced as the attempt takes a lock and records steps. */
 interface Running extends Attempt {
   claim: Claim;
@@ -137,6 +139,7 @@ async function check(store: Store, attempt: Attempt): Promise<Verdict | undefine
   const conflict = await checkRepair(attempt);
   if (conflict !== undefined) return conflict;
   if (ambiguity !== undefined) return { kind: 'park', reason: 'ambiguous-id', error: ambiguity };
+  if (claim.notes.hold !== undefined) return { kind: 'park', reason: 'operator', error: claim.lastError ?? HELD };
   if (attempt.context.parkAs !== undefined) return { kind: 'park', ...attempt.context.parkAs };
   if (hasAttemptLeft(claim, attempt.context, deps.maxAttempts)) return undefined;
   const [reason, error] = exhaustedAttempts(claim);

@@ -27,6 +27,7 @@ import { allowsExtraAttempt, type ClaimVerdict, decideClaim, type MessageInfo } 
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
+import { decideMessage, type MessageCopy } from '../core/inbox/message-verdict.ts';
 import { notesOfClaim } from '../core/inbox/row-notes.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
@@ -69,6 +70,8 @@ export interface ClaimOptions {
    */
   readonly store?: string | undefined;
   readonly message: MessageInfo | undefined;
+  /** Set for an outbox message. */
+  readonly copy?: MessageCopy | undefined;
   /** Whether this is the extra attempt of `events retry`. Any row but a failed one gives `claim-lost`. */
   readonly isExtra?: boolean;
   /** Whether the delivery is queued if the inbox is unavailable, so that the claim need not wait long. */
@@ -109,13 +112,15 @@ export async function claim(
     now + (options.deadline ?? Number.POSITIVE_INFINITY) / 3,
   );
   const send: Send = (write) => retryWrite(deps, { endsAt: epochMs(giveUpAt) }, write);
-  let seen = unproven || options.isExtra === true ? await deps.inbox.read(event.key) : undefined;
+  // A message that returns almost always has a row, and is seldom due. A read costs less than a put that fails.
+  const readsFirst = unproven || options.isExtra === true || options.copy?.isReturn === true;
+  let seen = readsFirst ? await send(() => deps.inbox.read(event.key)) : undefined;
   for (let round = 0; round <= MAX_ROUNDS; round += 1) {
     if (options.isExtra === true && !allowsExtraAttempt(seen, wanted.token)) break;
     // The event is so old that its row would have expired, so the missing row does not prove that it is new.
     if (seen === undefined && unproven) return { kind: 'expired' };
 
-    const decision = decide(seen, wanted, deps.clock.now(), options.message);
+    const decision = decide(seen, wanted, deps.clock.now(), options);
     if (decision.kind === 'take-over' && seen?.status === 'claimed') {
       await options.beforeLapsed(decision, between(deps.clock.now(), wanted.leaseUntil));
     }
@@ -132,18 +137,19 @@ function decide(
   seen: InboxRow | undefined,
   { event, token }: WantedClaim,
   now: EpochMs,
-  message: MessageInfo | undefined,
+  { message, copy }: ClaimOptions,
 ): ClaimVerdict | typeof ABSENT {
   if (seen === undefined) return ABSENT;
   // A marker row reserves one event's ID from an earlier release, which can equal another event's current ID. So a
   // marker blocks only events that an earlier release identified, which have no `idRule`.
   if (seen.markerOf !== undefined && event.idRule !== undefined) return { kind: 'forgotten' };
-  return decideClaim(seen, token, now, message);
+  const forCopy = copy === undefined || seen.claimToken === token ? undefined : decideMessage(seen, copy, now);
+  return forCopy ?? decideClaim(seen, token, now, message);
 }
 
 type Step = ClaimResult | { readonly kind: 'look-again'; readonly row: InboxRow | undefined };
 
-type Send = (write: () => Promise<WriteResult>) => Promise<WriteResult>;
+type Send = <Result>(request: () => Promise<Result>) => Promise<Result>;
 
 async function act(
   inbox: InboxStore,
@@ -229,6 +235,8 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin, releas
     steps: row.steps,
     generation: generationOf(row),
     isNew: origin === 'new',
+    isGranted: released?.isRetryRequested,
+    dueAt: row.nextAttemptAt,
     store: row.store,
     notes: notesOfClaim(row, origin === 'new' ? origin : released),
   },

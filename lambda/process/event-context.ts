@@ -3,6 +3,7 @@ import type { Committed } from '../core/history/effects.ts';
 import type { RouteResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { MessageInfo } from '../core/inbox/claim-verdict.ts';
+import type { MessageCopy } from '../core/inbox/message-verdict.ts';
 import type { FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { WaitState } from '../core/queue/wait-state.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
@@ -52,6 +53,8 @@ export interface EventContext {
   readonly onCommit?: ((work: Committed) => void) | undefined;
   /** Describes the queue message that carries the event. Absent for an event that comes directly from a delivery. */
   readonly message: MessageInfo | undefined;
+  /** Set if the event is an outbox message. */
+  readonly copy?: MessageCopy | undefined;
   /** When the event was first postponed, for example by `RetryLater`. */
   readonly postponedSince: EpochMs | undefined;
   /**

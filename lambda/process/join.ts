@@ -50,6 +50,7 @@ export async function claimOrJoin(
     ignoreAge: context.olderThanWindow === 'process',
     store: context.rule === undefined ? undefined : storeOf(context.rule.handle)?.name,
     message: context.message,
+    copy: context.copy,
     isExtra: caller.kind === 'extra',
     canQueue: caller.kind === 'receiver',
     deadline: context.deadline,

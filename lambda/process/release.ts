@@ -57,7 +57,9 @@ export async function releaseClaim(
   const nextAttemptAt = plus(deps.clock.now(), Math.ceil(delay));
   const isQueued = await queue(deps, claim, context, waiting, delay, nextAttemptAt);
   const hasMessage = context.caller.kind === 'worker' || context.caller.kind === 'consumer';
-  const stored = isQueued || hasMessage ? { ...counts, nextAttemptAt, scheduledBy: context.message?.lineage } : counts;
+  const earlyFrom = context.copy && earlyFromOf(claim, waiting, deps.clock.now());
+  const schedule = { nextAttemptAt, scheduledBy: context.message?.lineage, earlyFrom };
+  const stored = isQueued || hasMessage ? { ...counts, ...schedule } : counts;
   let result: FencedResult;
   try {
     result = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, stored));
@@ -74,6 +76,12 @@ export async function releaseClaim(
 }
 
 type WaitingOutcome = Extract<RetryCause, { kind: 'failed' | 'retry-later' }>;
+
+/** An early retry does not cut `RetryLater` short, and one that fails is followed by a scheduled attempt. */
+function earlyFromOf({ dueAt, isGranted }: Claim, waiting: WaitingOutcome, now: EpochMs): EpochMs | undefined {
+  const wasEarly = isGranted !== true && (dueAt ?? 0) > now;
+  return waiting.kind === 'failed' && !wasEarly ? earlyRetryAfter(waiting, now).from : undefined;
+}
 
 function waitingOutcome(
   { attempts: attempt }: Claim,
@@ -115,7 +123,7 @@ export async function park(
 ): Promise<EventOutcome> {
   // The handler did not run if the event was claimed only to be parked.
   const counts =
-    context.parkAs === undefined && hasAttemptLeft(claim, context, deps.maxAttempts)
+    (context.parkAs ?? claim.notes.hold) === undefined && hasAttemptLeft(claim, context, deps.maxAttempts)
       ? countedAsFailure(claim, context, deps.clock.now())
       : uncounted(claim);
   try {
@@ -130,7 +138,7 @@ export async function park(
   const result = await retryWrite(deps, invocation, () => deps.inbox.park(claim, deps.clock.now(), error, counts));
   switch (result) {
     case 'written':
-      return { kind: 'parked', reason, attempt: claim.attempts, error };
+      return { kind: 'parked', reason, attempt: (reason === 'operator' ? counts : claim).attempts, error };
     case 'committed':
       return { kind: 'processed', attempt: claim.attempts };
     case 'claim-lost':

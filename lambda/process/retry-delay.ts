@@ -10,6 +10,7 @@ import { assertNever } from '../core/assert-never.ts';
 import { laterSeconds, retryWait } from '../core/backoff.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Chance, Clock } from '../core/ports.ts';
+import { LONGEST_HIDDEN } from '../core/queue/queue-message.ts';
 import { delayWithin, paceReceives, postponementLimit } from '../core/retry-period.ts';
 import { between, type DurationMs, hours, milliseconds, seconds } from '../core/time.ts';
 import type { Caller, EventContext } from './event-context.ts';
@@ -116,14 +117,18 @@ export function laterWithJitter(delaySeconds: number, chance: RetryDelayDeps['ch
  * limit.
  */
 function paced(delay: DurationMs, caller: Caller, cause: RetryCause, retryFor: DurationMs | undefined): DurationMs {
-  if (caller.kind === 'consumer') {
-    // The retry period may start only after the longest postponement, so the receives must cover both.
-    const period = milliseconds(postponementLimit(retryFor) + (retryFor ?? 0));
-    return paceReceives(delay, caller.receives, MAX_RECEIVES.consumer, period);
-  }
+  if (caller.kind === 'consumer')
+    return milliseconds(Math.min(LONGEST_HIDDEN, Math.max(delay, consumerPace(caller.receives, retryFor))));
   // A worker sends a new message for a postponed event, which resets the receive count.
   if (caller.kind !== 'worker' || cause.kind === 'retry-later' || retryFor === undefined) return delay;
   return paceReceives(delay, caller.receives, MAX_RECEIVES.events, retryFor);
+}
+
+/** The shortest time for which a consumer hides a message that has had this many receives. It is zero at first. */
+export function consumerPace(receives: number, retryFor: DurationMs | undefined): DurationMs {
+  // The retry period may start only after the longest postponement, so the receives must cover both.
+  const period = milliseconds(postponementLimit(retryFor) + (retryFor ?? 0));
+  return paceReceives(milliseconds(0), receives, MAX_RECEIVES.consumer, period);
 }
 
 /**

@@ -23,10 +23,16 @@ export interface RetryVerdict {
 
 /** Whether the claim with these counts may run the handler. */
 export const hasAttemptLeft = (
-  { attempts, failures }: AttemptCounts,
-  { rule, caller }: Context,
+  claim: AttemptCounts & Pick<Claim, 'isGranted'>,
+  context: Context,
   maxAttempts: number,
-): boolean => caller.kind === 'extra' || attempts - (rule?.retryFor === undefined ? 0 : failures) <= maxAttempts;
+): boolean =>
+  isExtra(claim, context) ||
+  claim.attempts - (context.rule?.retryFor === undefined ? 0 : claim.failures) <= maxAttempts;
+
+/** Whether `events retry` asked for this attempt, of an event or of a message. */
+const isExtra = ({ isGranted }: Pick<Claim, 'isGranted'>, { caller }: Context): boolean =>
+  caller.kind === 'extra' || isGranted === true;
 
 /** The counts as they were before this attempt. */
 export const uncounted = ({
@@ -62,7 +68,7 @@ export function decideRetry(
   maxAttempts: number,
 ): RetryVerdict {
   // The extra attempt of `events retry` does not count toward the limits. Only scheduled attempts do.
-  if (context.caller.kind === 'extra' && failure.kind !== 'permanent')
+  if (isExtra(claim, context) && failure.kind !== 'permanent')
     return { counts: uncounted(claim), parkReason: undefined };
   const counts = countedAsFailure(claim, context, now);
   const { retryUntil } = counts;

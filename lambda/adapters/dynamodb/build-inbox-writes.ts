@@ -6,7 +6,7 @@
 import type { PutItemCommandInput, Update, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-value.ts';
 import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
-import { isNewRedrive } from '../../core/inbox/claim-verdict.ts';
+import { isNewRedrive, type TakeOver } from '../../core/inbox/claim-verdict.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { isPossiblyApplied } from '../../core/inbox/generation.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
@@ -58,10 +58,10 @@ export function buildTakeOver(
   table: string,
   wanted: WantedClaim,
   seen: InboxRow,
-  counts: AttemptCounts,
+  counts: Omit<TakeOver, 'kind'>,
 ): UpdateItemCommandInput {
   const isRedrive = isNewRedrive(seen, wanted.redrivenAt);
-  const notes = buildNoteUpdate('takeOver', { wanted, isRedrive });
+  const notes = buildNoteUpdate('takeOver', { wanted, isRedrive, hold: counts.keepsHold && seen.operatorPark });
   const sets = [
     '#status = :claimed',
     'claimToken = :mine',
@@ -183,6 +183,7 @@ export function buildRelease(
         ...(counts.nextAttemptAt !== undefined &&
           status === 'failed' && { nextAttemptAt: toIso(counts.nextAttemptAt) }),
         ...(counts.scheduledBy !== undefined && status === 'failed' && { scheduledBy: counts.scheduledBy }),
+        ...(counts.earlyFrom !== undefined && { earlyFrom: toIso(counts.earlyFrom) }),
       },
       ...notes.values,
       ':attention': attentionOf(status, claim.event.key),

@@ -122,6 +122,7 @@ function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError' | ke
     failingSince: timeIn('failingSince'),
     retryUntil: timeIn('retryUntil'),
     nextAttemptAt: timeIn('nextAttemptAt'),
+    earlyFrom: timeIn('earlyFrom'),
     ...('scheduledBy' in value && { scheduledBy: String(value.scheduledBy) }),
     lastError: decodeFailure(value),
   };

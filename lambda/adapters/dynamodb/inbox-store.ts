@@ -9,6 +9,7 @@ import {
 import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
+import type { TakeOver } from '../../core/inbox/claim-verdict.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { EventOrder } from '../../core/inbox/order.ts';
@@ -164,7 +165,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
      * Claims an existing row, unless it has changed since it was read. The recorded steps and the time of receipt are
      * kept.
      */
-    async takeOver(wanted: WantedClaim, seen: InboxRow, counts: AttemptCounts): Promise<WriteResult> {
+    async takeOver(wanted: WantedClaim, seen: InboxRow, counts: Omit<TakeOver, 'kind'>): Promise<WriteResult> {
       try {
         const { Attributes: item } = await client.send(
           new UpdateItemCommand(buildTakeOver(tables.inbox, wanted, seen, counts)),

@@ -21,7 +21,11 @@ type AttributeChange = { readonly set: unknown } | { readonly first: unknown } |
 
 /** What each transition knows. */
 interface Transitions {
-  readonly takeOver: { readonly wanted: WantedClaim; readonly isRedrive: boolean };
+  readonly takeOver: {
+    readonly wanted: WantedClaim;
+    readonly isRedrive: boolean;
+    readonly hold: OperatorAction | undefined;
+  };
   /** The row becomes `failed` or `parked`. */
   readonly release: Claim;
   /** The row becomes `processed`, or `superseded` if there is no commit. */
@@ -109,14 +113,18 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
     takeOver: ({ wanted }) => ({ wasRetried: setIf(wanted.isExtra, true) }),
   },
   operatorPark: { read: operatorParkOf },
-  hold: { read: holdOf },
+  hold: {
+    read: holdOf,
+    // The hold passes to the new token, so that it outlasts a crash or an unavailable dead-letter queue.
+    takeOver: ({ wanted, hold }) => ({ operatorPark: hold && { set: encodeOperatorPark(hold, wanted.token) } }),
+  },
   isRetryRequested: {
     read: (row) => (row['status'] === 'failed' && row['retryRequestedBy'] === row['claimToken'] ? true : undefined),
   },
   isDiscarded: {
     read: (row) => (row['status'] === 'parked' && row['discardedBy'] === row['claimToken'] ? true : undefined),
   },
-  discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time) },
+  discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time), clear: () => ({ discardedUpToMs: REMOVE }) },
   discard: { read: discardOf },
   wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },
   clears: { read: (row) => clearsOf(row['history']) },

@@ -1,15 +1,7 @@
 import { ChangeMessageVisibilityCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import type { Telemetry } from '../../core/ports.ts';
-import type { QueueMessage } from '../../core/queue/queue-message.ts';
+import { LONGEST_HIDDEN, type QueueMessage } from '../../core/queue/queue-message.ts';
 import type { DurationMs } from '../../core/time.ts';
-
-/**
- * The longest visibility timeout that can be set. SQS allows 12 hours from the receive, and up to 15 minutes of that
- * may have passed in the function.
- *
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ChangeMessageVisibility.html
- */
-const MAX_HIDDEN_SECONDS = 12 * 3600 - 900;
 
 export type MessageVisibility = ReturnType<typeof createMessageVisibility>;
 
@@ -29,7 +21,7 @@ export const createMessageVisibility = (
         new ChangeMessageVisibilityCommand({
           QueueUrl: url,
           ReceiptHandle: message.receipt,
-          VisibilityTimeout: Math.min(MAX_HIDDEN_SECONDS, Math.max(0, Math.ceil(duration / 1000))),
+          VisibilityTimeout: Math.max(0, Math.ceil(Math.min(duration, LONGEST_HIDDEN) / 1000)),
         }),
       );
     } catch (error) {

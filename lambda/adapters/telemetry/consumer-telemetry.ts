@@ -44,6 +44,7 @@ export function createConsumerTelemetry(
 
 function countsOf(outcome: EventOutcome): readonly MetricValue[] {
   const { kind } = outcome;
+  if (isOperatorPark(outcome)) return [];
   if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
     return [{ name: METRICS.databaseUnavailable, value: 1 }];
   if (ERRORS.includes(kind) || isOutage(outcome)) return [{ name: METRICS.consumerFailed, value: 1 }];
@@ -53,4 +54,8 @@ function countsOf(outcome: EventOutcome): readonly MetricValue[] {
 
 const ERRORS: readonly EventOutcome['kind'][] = ['failed', 'parked', 'expired', 'store-down'];
 
-const levelOf = ({ kind }: EventOutcome): 'ERROR' | 'INFO' => (ERRORS.includes(kind) ? 'ERROR' : 'INFO');
+/** Parking a held message is not a failure of the consumer. */
+const isOperatorPark = (outcome: EventOutcome): boolean => outcome.kind === 'parked' && outcome.reason === 'operator';
+
+const levelOf = (outcome: EventOutcome): 'ERROR' | 'INFO' =>
+  ERRORS.includes(outcome.kind) && !isOperatorPark(outcome) ? 'ERROR' : 'INFO';

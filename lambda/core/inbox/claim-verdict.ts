@@ -20,7 +20,15 @@ export type ClaimVerdict =
   | { readonly kind: 'forgotten' }
   /** The message was queued before the event was parked, so it must not restart the attempts. */
   | { readonly kind: 'already-parked' }
-  | { readonly kind: 'take-over'; readonly attempts: number; readonly failures: number };
+  | TakeOver;
+
+export interface TakeOver {
+  readonly kind: 'take-over';
+  readonly attempts: number;
+  readonly failures: number;
+  /** Set if a message is claimed only to be parked for an operator. */
+  readonly keepsHold?: true;
+}
 
 /** Describes the queue message that carries an event. */
 export interface MessageInfo {
@@ -78,7 +86,7 @@ function notDue(
 }
 
 /** Restarts the attempt count, because the cause of the failure may have been fixed. */
-const RESTART = { kind: 'take-over', attempts: 1, failures: 0 } as const;
+export const RESTART = { kind: 'take-over', attempts: 1, failures: 0 } as const;
 
 /**
  * A dead letter is sent before its row is marked as parked, so a redrive can find a row that is still claimed, or

@@ -25,6 +25,10 @@ export interface Claim extends RetryTimes {
   readonly generation: number;
   /** Whether this claim created the row, so that no earlier attempt exists. */
   readonly isNew: boolean;
+  /** Whether `events retry --messages` granted this attempt, which is then not counted. */
+  readonly isGranted?: boolean | undefined;
+  /** When the last failure scheduled the next attempt. */
+  readonly dueAt?: EpochMs | undefined;
   /** Set if the event may have been committed outside DynamoDB. */
   readonly store?: string | undefined;
   /** The row's notes, with this attempt's changes. They are stored when the claim ends. */

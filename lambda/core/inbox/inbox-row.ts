@@ -25,6 +25,8 @@ export interface RetryTimes {
   readonly nextAttemptAt?: EpochMs | undefined;
   /** The lineage of the worker's message that scheduled the retry; see `work/wait.ts`. */
   readonly scheduledBy?: string | undefined;
+  /** From when an outbox message may be retried early. An event's own message carries that time. */
+  readonly earlyFrom?: EpochMs | undefined;
 }
 
 /** A decoded inbox row. */

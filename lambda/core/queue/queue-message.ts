@@ -1,4 +1,12 @@
-import type { EpochMs } from '../time.ts';
+import { type DurationMs, type EpochMs, seconds } from '../time.ts';
+
+/**
+ * The longest visibility timeout that can be set. SQS allows 12 hours from the receive, and up to 15 minutes of that
+ * may have passed in the function.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ChangeMessageVisibility.html
+ */
+export const LONGEST_HIDDEN: DurationMs = seconds(12 * 3600 - 900);
 
 /** An SQS message as a Lambda function receives it. */
 export interface QueueMessage {

@@ -23,7 +23,7 @@ export interface TestReceiverOptions<Table extends string = string> {
   readonly dedupWindowDays?: number | 'forever';
   /**
    * Retries the waiting events of a rule with `retryFor` early, once one of its failed events succeeds, as a deployed
-   * worker does. Otherwise every retry runs at its scheduled time.
+   * worker does. The same applies to the messages of a topic. Otherwise every retry runs at its scheduled time.
    *
    * @default false
    */

@@ -42,6 +42,12 @@ describe('the log line of a consumed message', () => {
     });
   });
 
+  it('does not report the park of a held message as a failure', () => {
+    const line = logLine({ kind: 'parked', reason: 'operator', attempt: 1, error });
+
+    expect([line.level, line.reason, line.ConsumerFailed]).toEqual(['INFO', 'operator', undefined]);
+  });
+
   it('counts only in total if the message ID names no source', () => {
     expect(logLine({ kind: 'processed', attempt: 1 }, 'from-elsewhere')).toMatchObject({
       _aws: { CloudWatchMetrics: [{ Dimensions: [[]] }] },

@@ -4,7 +4,7 @@ import { type ConsumerOptions, type MessageHandler, onceConsumer } from '../../.
 import type { MessageName } from '../../../lambda/core/outbox/outbox-row.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry } from '../../../lambda/core/ports.ts';
-import { plus, toIso } from '../../../lambda/core/time.ts';
+import { epochMs, plus, toIso } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
@@ -57,6 +57,17 @@ export async function aConsumer(handle: MessageHandler<never>, setup: Setup = {}
   const handler = createConsumeFunction(config, parts);
   const consume = (event: unknown, remainingMs = INVOCATION_MS) =>
     handler(event, { endsAt: plus(clock.now(), remainingMs), signal: new AbortController().signal });
+  /**
+   * Receives and consumes one batch, then deletes the successful messages as Lambda does.
+   * @returns the IDs of the messages that were kept.
+   */
+  async function round(remainingMs?: number) {
+    const event = queue.receive();
+    const { batchItemFailures } = await consume(event, remainingMs);
+    const kept = batchItemFailures.map(({ itemIdentifier }) => itemIdentifier);
+    queue.settle(event.Records, kept);
+    return kept;
+  }
   return {
     stage,
     clock,
@@ -77,16 +88,19 @@ export async function aConsumer(handle: MessageHandler<never>, setup: Setup = {}
       };
       queue.put(payload, own, group);
     },
-    /**
-     * Receives and consumes one batch, then deletes the successful messages as Lambda does.
-     * @returns the IDs of the messages that were kept.
-     */
-    async round(remainingMs?: number) {
-      const event = queue.receive();
-      const { batchItemFailures } = await consume(event, remainingMs);
-      const kept = batchItemFailures.map(({ itemIdentifier }) => itemIdentifier);
-      queue.settle(event.Records, kept);
-      return kept;
+    round,
+    /** Consumes each message as soon as it is visible, until `ms` have passed. */
+    async runFor(ms: number) {
+      const endAt = plus(clock.now(), ms);
+      for (;;) {
+        const heads = queue.waiting.filter(
+          ({ groupId }, n, all) => !isFifo || all.findIndex((other) => other.groupId === groupId) === n,
+        );
+        const nextAt = Math.max(clock.now(), Math.min(...heads.map(({ visibleAt }) => visibleAt)));
+        clock.set(epochMs(Math.min(nextAt, endAt)));
+        if (nextAt > endAt) return;
+        await round();
+      }
     },
   };
 }

@@ -192,23 +192,19 @@ describe('a message whose handler throws RetryLater', () => {
   });
 
   it('waits at most the SQS visibility limit at a time, and is dead-lettered after a day', async () => {
-    const { put, round, queue, clock } = await aConsumer(throwing(new RetryLater(86_400, 'tomorrow')));
+    const { put, runFor, queue, kinds } = await aConsumer(throwing(new RetryLater(86_400, 'tomorrow')));
     put();
 
-    for (const hidden of [1, 2]) {
-      await round();
-      expect(queue.hides).toHaveLength(hidden);
-      expect(queue.hides.at(-1)?.ms).toBe(12 * HOUR - 15 * MINUTE);
-      clock.advance(12 * HOUR - 15 * MINUTE);
-    }
-    await round();
+    await runFor(2 * (12 * HOUR - 15 * MINUTE) - 1);
+    expect(kinds()).toEqual(['retry-later', 'retry-later']);
+    await runFor(1);
 
     expect(queue.deadLetters).toMatchObject([{ attributes: { reason: 'retry-later-too-long' } }]);
   });
 });
 
 describe('while DynamoDB is unavailable', () => {
-  it('a message is retried after its lease, then with growing delays that add up to more than an hour', async () => {
+  it('a message is retried after its lease, then with delays that grow to five minutes', async () => {
     const { put, round, queue, clock, stage, kinds, balance } = await aConsumer(addAmount);
     put();
     stage.intercept(() => ({ before: lostResponse() }));
@@ -219,7 +215,7 @@ describe('while DynamoDB is unavailable', () => {
     }
 
     expect(kinds()).toEqual(['store-down', 'store-down', 'store-down', 'store-down']);
-    expect(queue.hides.map(({ ms }) => ms)).toEqual([36_000, 91_000, 751_000, 3_631_000]);
+    expect(queue.hides.map(({ ms }) => ms)).toEqual([36_000, 91_000, 5 * MINUTE, 5 * MINUTE]);
     stage.intercept(undefined);
     await round();
     expect(await balance()).toBe(5);

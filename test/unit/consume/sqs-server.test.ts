@@ -52,6 +52,7 @@ describe('a FIFO group on an SQS server', () => {
     });
     const round = async (): Promise<void> => {
       const messages = await receive(OUTBOX);
+      clock.set(epochMs(Date.now()));
       const Records = messages.map((message) => buildQueueRecord(message, arnOf(OUTBOX), A_LOCATION.region));
       const { batchItemFailures } = await consume({ Records });
       const kept = batchItemFailures.map(({ itemIdentifier }) => itemIdentifier);
@@ -60,7 +61,8 @@ describe('a FIFO group on an SQS server', () => {
         Records.filter(({ messageId }) => !kept.includes(messageId)).map(({ receiptHandle }) => receiptHandle),
       );
     };
-    const messages = [1, 2, 3, 4].map((n) => aMessage({ id: `s#e${n}#1`, group: 'one', createdAt: clock.now() }));
+    const createdAt = clock.now();
+    const messages = [1, 2, 3, 4].map((n) => aMessage({ id: `s#e${n}#1`, group: 'one', createdAt }));
     await createOutboxQueue(sqs.client, { url: sqs.server.urlOf(OUTBOX), isFifo: true }).send(messages);
 
     // SQS may return several messages of a group per receive. This server returns one.
@@ -74,7 +76,7 @@ describe('a FIFO group on an SQS server', () => {
         id: { StringValue: 's#e3#1' },
         topic: { StringValue: 'receipt.requested' },
         group: { StringValue: 'one' },
-        createdAt: { StringValue: new Date(clock.now()).toISOString() },
+        createdAt: { StringValue: new Date(createdAt).toISOString() },
         reason: { StringValue: 'permanent' },
       },
     });

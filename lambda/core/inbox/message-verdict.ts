@@ -1,0 +1,75 @@
+/**
+ * Decides what an inbox row means for a copy of an outbox message. A message cannot be changed while it waits, so its
+ * schedule and an operator's decisions are on the row.
+ *
+ * The verdict rests on the row as it was read. Every operator's write replaces the claim token, so a takeover fails if
+ * an operator has acted since, and the consumer decides again.
+ *
+ * A replay emits a message again under the same ID, possibly with a corrected payload. So copies can differ, and they
+ * are told apart by their creation time and by the row's `bodyHash`, which is that of the copy that last claimed it.
+ */
+import type { EarlyRetry } from '../queue/wait-state.ts';
+import type { EpochMs } from '../time.ts';
+import { type ClaimVerdict, isNewRedrive, RESTART } from './claim-verdict.ts';
+import { type InboxRow, isFinished } from './inbox-row.ts';
+
+/** One copy of an outbox message, as the consumer has received it. */
+export interface MessageCopy {
+  /** When it was committed. A redrive does not change it. */
+  readonly createdAt: EpochMs;
+  readonly bodyHash: string;
+  /** For a redrive: when it was sent. */
+  readonly redrivenAt: EpochMs | undefined;
+  /** Whether it has been received before. A new copy is attempted at once. */
+  readonly isReturn: boolean;
+  /** Whether its topic has recovered since this failure; see `work/early-retry.ts`. */
+  readonly allowsEarly: (early: EarlyRetry) => boolean;
+}
+
+const DROP = { kind: 'already-parked' } as const;
+
+/** Returns `undefined` if the rules for events decide. */
+export function decideMessage(row: InboxRow, copy: MessageCopy, now: EpochMs): ClaimVerdict | undefined {
+  if (isFinished(row) || row.status === 'cleared') return undefined;
+  if (isDiscardedCopy(row, copy)) return DROP;
+  if (row.isDiscarded === true) return RESTART;
+  if (row.operatorPark?.isCurrent === true) return decideParked(row, copy);
+  if (row.status === 'claimed' && (row.leaseUntil ?? 0) > now) return undefined;
+  if (row.hold !== undefined) return toPark(row);
+  const dueAt = row.status === 'failed' ? scheduledAt(row, copy) : undefined;
+  return dueAt !== undefined && dueAt > now ? { kind: 'not-due', dueAt } : undefined;
+}
+
+/**
+ * A discard still covers a copy after a replay's copy has restarted the row. But if the last claim had this payload, the
+ * copy may be the only one left, as after a rollback, and dropping it would leave the row unfinished.
+ */
+const isDiscardedCopy = (row: InboxRow, copy: MessageCopy): boolean =>
+  copy.createdAt <= (row.discardedUpTo ?? -1) && (row.isDiscarded === true || row.bodyHash !== copy.bodyHash);
+
+/**
+ * Only a new redrive or a later replay restarts a message that an operator has parked. An earlier copy is dropped if the
+ * dead letter has its payload, and is otherwise parked too.
+ */
+function decideParked(row: InboxRow, copy: MessageCopy): ClaimVerdict {
+  const isLater =
+    copy.redrivenAt === undefined ? copy.createdAt > (row.failedAt ?? 0) : isNewRedrive(row, copy.redrivenAt);
+  if (isLater) return RESTART;
+  return row.bodyHash === copy.bodyHash ? DROP : toPark(row);
+}
+
+/** The row is claimed for the park, which fences it and lets a SQL consumer look for an earlier commit. */
+const toPark = ({ attempts, failures }: InboxRow): ClaimVerdict => ({
+  kind: 'take-over',
+  attempts: attempts + 1,
+  failures,
+  keepsHold: true,
+});
+
+/** The time for which this copy must wait, if any. */
+function scheduledAt(row: InboxRow, copy: MessageCopy): EpochMs | undefined {
+  if (!copy.isReturn || row.isRetryRequested === true || isNewRedrive(row, copy.redrivenAt)) return undefined;
+  const { failedAt, earlyFrom: from } = row;
+  const isEarly = failedAt !== undefined && from !== undefined && copy.allowsEarly({ failedAt, from });
+  return isEarly ? undefined : row.nextAttemptAt;
+}
