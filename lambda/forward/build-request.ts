@@ -3,7 +3,7 @@ import { stringifyJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { FORWARD_HEADER, type ForwardedAttempt, signForwardHeader } from '../core/forward/forward-header.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import { sha256Hex } from '../core/inbox/inbox-key.ts';
+import { idempotencyKeyOf } from '../core/inbox/generation.ts';
 import type { PostRequest } from '../core/ports.ts';
 import { type EpochMs, plus, toEpochSeconds } from '../core/time.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
@@ -66,7 +66,7 @@ export async function buildRequest(
 ): Promise<Content & Pick<PostRequest, 'url'>> {
   const { scheme, secret, url } = route;
   const content = await contentOf(event, route);
-  const idempotencyKey = sha256Hex(`${generation}#${attempt.key}`);
+  const idempotencyKey = idempotencyKeyOf(attempt.key, generation);
   const idHeader = route.signature === 'provider' && 'idHeader' in scheme ? scheme.idHeader : undefined;
   const delivery = {
     id: event.headers[idHeader ?? ''] ?? idempotencyKey,
@@ -127,7 +127,7 @@ const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider
   );
 
 /** Decompresses the body. The size limit is not checked again, because it was enforced when the event was received. */
-async function plainBodyOf({ rawBody, contentEncoding }: InboundEvent): Promise<Uint8Array> {
+export async function plainBodyOf({ rawBody, contentEncoding }: InboundEvent): Promise<Uint8Array> {
   const plain = await inflate(rawBody, contentEncoding, constants.MAX_STRING_LENGTH);
   if (plain.kind !== 'inflated') throw new Error(`The stored body cannot be decompressed (${plain.kind}).`);
   return plain.bytes;

@@ -9,12 +9,11 @@
 
 import { mayBePruned } from '../core/forward/record-life.ts';
 import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
-import { toFailure } from '../process/handler/handle.ts';
-import { runAround } from '../process/handler/hooks.ts';
-import type { Run, RunResult, Store } from '../process/store.ts';
+import type { Store } from '../process/store.ts';
 import { advanceOrder } from './advance-order.ts';
 import { callRoute } from './call-route.ts';
 import { checkRoute } from './check-route.ts';
+import { insideHook } from './inside-hook.ts';
 import type { ForwardDeps, Target } from './target.ts';
 
 const PRUNED =
@@ -29,22 +28,6 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
       ? { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: PRUNED } }
       : undefined,
   checkOrder: advanceOrder,
-  runOnce: (run) => insideHook(run, () => callRoute(deps, target, run).catch(failed)),
+  runOnce: (run) => insideHook(run, () => callRoute(deps, target, run)),
   checkRoute: (timeout, signal) => checkRoute(deps, target, timeout, signal),
 });
-
-const failed = (error: unknown): RunResult => ({ verdict: toFailure(error) });
-
-/**
- * Runs the request inside the `around` hook, which sees a failure as an exception. Once the hook has called `next`,
- * only the route's response determines the result.
- */
-async function insideHook({ rule, input }: Run, call: () => Promise<RunResult>): Promise<RunResult> {
-  if (rule.around === undefined) return call();
-  let result: RunResult | undefined;
-  const hookError = await runAround(rule.around, input.event, async () => {
-    result = await call();
-    if ('error' in result.verdict) throw result.verdict.error;
-  }).catch((error: unknown) => error);
-  return result ?? failed(hookError);
-}

@@ -3,19 +3,13 @@ import { networkOfHost } from '../authoring/public-address.ts';
 import type { Source } from '../authoring/source.ts';
 import type { Handler, SourceRule } from '../core/handler/handler.ts';
 import { Permanent } from '../core/handler/handler-errors.ts';
-import { hours } from '../core/time.ts';
+import { DEFAULT_RETRY_FOR } from '../core/retry-period.ts';
 import type { Store } from '../process/store.ts';
 import { chooseScheme, isReservedHeader } from './choose-scheme.ts';
 import { parseDestination } from './destination.ts';
 import { createForwardStore } from './forward-store.ts';
 import type { ForwardSettings } from './options.ts';
 import type { ForwardDeps, Target } from './target.ts';
-
-/**
- * The default retry period. It is under 24 hours, after which many of the APIs that a route may call forget an
- * idempotency key.
- */
-const RETRY_HOURS = 20;
 
 /** Creates the handler that `forward` returns. It gets its store from `defineSources`, once for each rule that uses it. */
 export function createForwardHandler(deps: ForwardDeps, url: Target['url'], settings: ForwardSettings): Handler {
@@ -31,7 +25,7 @@ export function createForwardHandler(deps: ForwardDeps, url: Target['url'], sett
       const scheme = chooseScheme(provider, settings.signature);
       if ('obstacle' in scheme) return rule;
       const handle = handlerWith(forwarding, createForwardStore(deps, { ...settings, url, scheme, provider }));
-      return { ...rule, handle, isForwarded: true, retryFor: rule.retryFor ?? hours(RETRY_HOURS) };
+      return { ...rule, handle, isForwarded: true, retryFor: rule.retryFor ?? DEFAULT_RETRY_FOR };
     },
   };
   return handlerWith(forwarding, undefined);

@@ -6,6 +6,7 @@
  */
 
 import { POSSIBLY_APPLIED } from '../handler/sql-handler.ts';
+import { sha256Hex } from './inbox-key.ts';
 import { type InboxRow, isFinished } from './inbox-row.ts';
 import { hasCapability } from './store-capabilities.ts';
 
@@ -17,6 +18,9 @@ export const generationOf = (row: Row): number => row.generation ?? row.received
 /** The generation to store when a row is cleared. It grows only for a finished row: an unfinished event may already be
  * committed in SQL, and a higher generation would apply it again. */
 export const generationAfterClear = (row: Row): number => generationOf(row) + (isFinished(row) ? 1 : 0);
+
+/** The key by which another service deduplicates an event. Only a new generation changes it. */
+export const idempotencyKeyOf = (key: string, generation: number): string => sha256Hex(`${generation}#${key}`);
 
 /**
  * Whether a store other than DynamoDB may have applied an unfinished event. If an attempt parked the event, a store
