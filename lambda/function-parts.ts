@@ -23,7 +23,7 @@ export type Serve<Response> = (event: unknown, invocation: Invocation) => Promis
 
 /** The parts of every function that applies events or messages. */
 export interface ApplyParts
-  extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack' | 'testGeneration'> {
+  extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack' | 'testGeneration' | 'targets'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
 }
 

@@ -98,3 +98,5 @@ export { twilio } from './providers/twilio.ts';
 export { twitch } from './providers/twitch.ts';
 export { zendesk } from './providers/zendesk.ts';
 export { zoom } from './providers/zoom.ts';
+export type { PublishOptions } from './publish/build-publication.ts';
+export { publish } from './publish/publish.ts';

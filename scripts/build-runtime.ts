@@ -43,6 +43,8 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
         oncehook: 'lambda/oncehook.ts',
         postgres: 'lambda/postgres.ts',
         describe: 'lambda/entry/describe.ts',
+        // Nothing imports this module. As an entry point, it keeps the client out of the chunks that every function needs.
+        eventbridge: 'lambda/adapters/publish/eventbridge-client.ts',
       },
       outdir: resolve(outdir),
       outExtension: { '.js': '.mjs' },

@@ -191,6 +191,7 @@ export interface EventDetails extends EventRow {
   readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
   readonly hasNoStatements?: boolean | undefined;
   readonly isForwarded: boolean;
+  readonly isPublished?: true | undefined;
   /** When a SQL handler's transaction committed, unless that is `processedAt`. */
   readonly appliedAt?: string | undefined;
   /** Each repair has a page of its own, under its `source` and `eventId`. */

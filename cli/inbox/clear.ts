@@ -62,7 +62,7 @@ export function effectsOfRerun(record: InboxRecord, hasOrder: boolean): readonly
   const { row, processedAt } = record;
   const ofStatus = [...statusConsequence(row, processedAt, hasOrder), ...earlierApplication(record)];
   if (row.store !== undefined && !hasCapability(row.store, 'findsCommits')) {
-    return [...ofStatus, ...earlierRequestNotes(row, true), ...(row.status === 'cleared' ? [] : [effectOnRoute(row)])];
+    return [...ofStatus, ...earlierRequestNotes(row, true), ...(row.status === 'cleared' ? [] : [effectOnReader(row)])];
   }
   const steps = finishedSteps(row.steps).map(([name]) => name);
   return [
@@ -77,7 +77,12 @@ export function effectsOfRerun(record: InboxRecord, hasOrder: boolean): readonly
   ];
 }
 
-function effectOnRoute(row: InboxRow): string {
+function effectOnReader(row: InboxRow): string {
+  if (row.store === 'publish') {
+    return isFinished(row) && row.source !== OUTBOX_SOURCE
+      ? 'Every target gets it again with a new key, so readers will treat it as a new event.'
+      : 'Every target gets it with the same key, even one that has already accepted it.';
+  }
   if (isFinished(row)) return 'The route gets a new Idempotency-Key, and db.route runs it again.';
   if (row.unconfirmed !== undefined)
     return `The event is unconfirmed, so it will be parked again. To send it, use: ${suggestRedrive(row, ' --process-unconfirmed')}`;

@@ -3,16 +3,24 @@ import type { EventDetails, RecordedEffects } from '../base/views.ts';
 
 export const SQL_WRITES = "A SQL handler's writes are not recorded.";
 
+export const PUBLISHED = 'Published at least once. Every target accepted it, and any duplicate has the same key.';
+
 export const describeOmitted = (count: number): string =>
   `${count} more ${count === 1 ? 'effect was' : 'effects were'} not recorded, because of the size limit.`;
 
 /** Why the application that stands has no effects to show, or `undefined` if it has them or there is none. */
 export function explainMissing(
-  { status, payload, isForwarded }: Pick<EventDetails, 'status' | 'payload' | 'isForwarded'>,
+  {
+    status,
+    payload,
+    isForwarded,
+    isPublished,
+  }: Pick<EventDetails, 'status' | 'payload' | 'isForwarded' | 'isPublished'>,
   recorded: readonly RecordedEffects[],
 ): string | undefined {
   if (status !== 'processed' || recorded.some(({ isCurrent }) => isCurrent)) return undefined;
   if (payload === 'erased') return 'Erased by an operator.';
   if (isForwarded) return 'Not recorded, because the event was forwarded to your application.';
+  if (isPublished) return 'Not recorded, because the event was published. Its result names the targets.';
   return 'Not recorded. This needs history: { effects: true }, and a function that keeps running after the commit.';
 }

@@ -74,6 +74,8 @@ export interface EventDetail extends EventSummary {
   readonly hasNoStatements?: boolean | undefined;
   /** Whether the event was sent to a route instead of a handler. */
   readonly isForwarded: boolean;
+  /** Present if the event is sent to the targets of `publish` instead of a handler. */
+  readonly isPublished?: true | undefined;
   /** The facts that only the inbox row has. `null` without a row. */
   readonly inbox: {
     readonly status: InboxStatus;
@@ -175,6 +177,7 @@ export function detailOf(event: KnownEvent): EventDetail {
     warnings: (inbox?.warnings ?? []).map((warning) => ({ warning, advice: adviceFor(warning) })),
     hasNoStatements: inbox?.row.hasNoStatements,
     isForwarded: inbox === undefined ? record?.responses !== undefined : inbox.row.store === 'forward',
+    ...(inbox?.row.store === 'publish' && { isPublished: true }),
     inbox: inbox === undefined ? null : rowFactsOf(inbox.row),
     expiresAt: expiryOf(expiresAt),
   };

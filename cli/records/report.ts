@@ -3,6 +3,7 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { groupBy } from '../base/group-by.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import type { EventMessage, TimelineEntry } from '../base/views.ts';
+import { PUBLISHED } from './describe-effects.ts';
 import { describeResponse, NO_STATEMENTS } from './describe-response.ts';
 import type { EventSummary } from './event-summary.ts';
 import type { InspectedEvent } from './inspect-event.ts';
@@ -62,12 +63,13 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
     ['because', status === 'waiting' ? (lastError?.message ?? null) : null],
     ['inbox', inbox === null || inbox.status === event.status ? null : inbox.status],
     ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
-    ...earlierRequestNotes(event, event.isForwarded).map((note): Line => ['note', note]),
+    ...earlierRequestNotes(event, event.isForwarded || event.isPublished === true).map((note): Line => ['note', note]),
     ['applied as', event.appliedAs?.replace('#', ' ') ?? null],
     ['applied', applications > 1 ? `${applications} times` : null],
     ['release', event.release ?? null],
     ['committed', event.appliedAt ?? null],
     ...event.warnings.map(({ warning, advice }): Line => ['warning', `${warning}: ${advice}`]),
+    ['guarantee', event.isPublished && event.status === 'processed' ? PUBLISHED : null],
     ['statements', event.hasNoStatements === true ? NO_STATEMENTS : null],
     ...(event.messages ?? []).flatMap(messageAsLines),
     ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),

@@ -27,7 +27,7 @@ export const supersessionsOf = (record: Pick<InboxRecord, 'conflicts'> | undefin
 export const describeSupersession = ({ key, sequence, lastSequence, holder }: Supersession): string =>
   `its sequence is ${sequence}, but ${key} was at ${lastSequence}, set by ${holder.replace('#', ' ')}`;
 
-/** The caution for a forwarded event that was superseded on a retry. Empty for any other event. */
+/** The caution for a forwarded or published event that was superseded on a retry. Empty for any other event. */
 export const earlierRequestNotes = (
   { status, attempts }: { readonly status: string; readonly attempts: number },
   isForwarded: boolean,

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { sequenceKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
-import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
+import { checksOrderAtCommit, hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireSourceName } from '../base/known-source.ts';
@@ -94,7 +94,8 @@ async function reset(named: EventName, options: AuditOptions, context: Context):
   const { source, eventId } = summaryOf(event);
   const name = nameOf({ source, eventId });
   for (const each of supersessionsOf(record)) terminal.note(`${name}: ${printable(describeSupersession(each))}`);
-  for (const line of record ? earlierRequestNotes(record.row, record.row.store === 'forward') : []) terminal.note(line);
+  for (const line of record ? earlierRequestNotes(record.row, !checksOrderAtCommit(record.row.store)) : [])
+    terminal.note(line);
   const question = 'This event and any with a higher number can then overwrite the current state. Reset?';
   await confirm(terminal, question, options.yes === true);
   const audit = { at: toIso(clock.now()), ...decision };

@@ -17,6 +17,7 @@ import { isWildcard } from '../core/wildcard.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { forwardingOf } from './forwarding.ts';
 import { withOrderPeers } from './order-peers.ts';
+import { publishingOf } from './publishing.ts';
 import { limitOf, RATE_LIMIT } from './rate-limit.ts';
 import { REPAIRS, repairProblems, withRepairRules } from './repairs.ts';
 import { RETRY_FOR } from './retry-for.ts';
@@ -151,12 +152,10 @@ export function defineSources(
         ...options
       } = values;
       const source = { ...options, name, process, onOutcome, rules };
-      const unforwardable = [...rules.values()].flatMap(
-        (rule) => forwardingOf(rule.handle)?.problems(rule, source) ?? [],
-      );
+      const unsendable = [...rules.values()].flatMap((rule) => senderOf(rule.handle)?.problems(rule, source) ?? []);
       // Report forwarding problems instead of the general conflicts, whose advice (such as to process inline) would be
       // wrong for a source that forwards.
-      found.push(...(unforwardable.length > 0 ? new Set(unforwardable) : conflictsIn(source)));
+      found.push(...(unsendable.length > 0 ? new Set(unsendable) : conflictsIn(source)));
       found.push(...typeAsIdProblems(source));
       if (rateLimit !== undefined && values.process === 'inline')
         found.push(
@@ -170,6 +169,9 @@ export function defineSources(
   if (problems.length > 0) throw new UserError(problems.join('; '));
   return withOrderPeers(defined);
 }
+
+/** Returns `undefined` unless the handler passes its events to another service. */
+const senderOf = (handler: unknown) => forwardingOf(handler) ?? publishingOf(handler);
 
 const entryProblems = (key: string, entry: unknown): readonly string[] => [...keyProblems(key), ...ruleProblems(entry)];
 
@@ -199,7 +201,7 @@ function copyRule(rule: EventRule<never>): EventRule<never> {
 
 const rulesOf = (
   source: string,
-  { provider, on, retryFor, rateLimit }: SourceDefinition<Readonly<Record<string, never>>>,
+  { provider, on, onFailure, retryFor, rateLimit }: SourceDefinition<Readonly<Record<string, never>>>,
   { around, strict, ignoreWarnings }: HandlerOptions,
 ): Source['rules'] =>
   new Map(
@@ -209,7 +211,7 @@ const rulesOf = (
       const limit = limitOf(source, rateLimit, type, given);
       const limited = limit === undefined ? given : { ...given, limit };
       const timed = retryFor === undefined ? limited : { ...limited, retryFor: given.retryFor ?? retryFor };
-      const rule = forwardingOf(timed.handle)?.bind(timed, provider) ?? timed;
+      const rule = senderOf(timed.handle)?.bind(timed, provider, onFailure) ?? timed;
       const { version } = provider;
       const inherited = { ...(version && { version }), ...(around && { around }), ...(strict && { strict }) };
       return [type, { ...rule, ...inherited, ...(ignoreWarnings && { ignoreWarnings }) }];

@@ -4,11 +4,10 @@ import type { Source, Sources } from './define-sources.ts';
 import { describeTables, type TableDefinitions } from './define-tables.ts';
 import { type Forwarding, forwardingOf } from './forwarding.ts';
 import type { Consumer } from './once-consumer.ts';
-import { targetsOf } from './publishing.ts';
+import { publishedBy } from './publishing.ts';
 import { allRulesOf } from './repairs.ts';
 import { longestRetryFor } from './retry-for.ts';
 import { encodeSource } from './source-snapshot.ts';
-import { topicsOf } from './topic-map.ts';
 import { hasTypeAsId } from './type-as-id.ts';
 import { hasWholeSeconds } from './whole-seconds.ts';
 
@@ -94,7 +93,7 @@ export function describeEntry(exports: Readonly<Record<string, unknown>>): Entry
     sources: describeSources(sources),
     consumer: consumer !== undefined,
     sqlConsumer: isSqlHandler(consumer?.handle),
-    consumerPublishesTo: consumer && targetsOf([consumer.handle, ...(topicsOf(consumer.handle)?.values() ?? [])]),
+    consumerPublishesTo: publishedBy(consumer?.handle),
     retryFor: longestRetryFor(sources, consumer),
     tables: describeTables(tables),
   };
@@ -136,7 +135,7 @@ function describeSource(source: Source): SourceDescription {
         isLoopback: forwardings.some(({ isLoopback }) => isLoopback),
       },
     }),
-    publishesTo: targetsOf([...rules.values()].map(({ handle }) => handle)),
+    publishesTo: publishedBy(...[...rules.values()].map(({ handle }) => handle)),
     isQueued: source.process === 'queued',
     snapshot: encodeSource(source),
   };

@@ -47,7 +47,7 @@ export interface ConsumerOptions extends HandlerOptions {
   /**
    * Retries a failed message with backoff for this long after its first failure, up to `hours(72)`. With `outboxFifo`, the
    * rest of its group waits meanwhile.
-   * @default dead-letter after five attempts
+   * @default dead-letter after five attempts, or after 20 hours for a topic that uses `publish`
    */
   readonly retryFor?: DurationMs | undefined;
 }

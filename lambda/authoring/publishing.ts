@@ -2,20 +2,33 @@
  * The interface between the declarations and `publish`. The implementation is attached to the handler, so that programs
  * which do not publish do not bundle it.
  */
+import type { SourceRule } from '../core/handler/handler.ts';
+import type { MessageName } from '../core/outbox/outbox-row.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+import type { Source } from './source.ts';
+import { topicsOf } from './topic-map.ts';
 
 /** The `oncehookPublishing` property of a handler that `publish` created. */
 export interface Publishing {
   /** The keys that it uses from the construct's `targets` prop. */
   readonly targets: readonly string[];
+  /** Completes an event's rule with the store that publishes, and the default retry period. */
+  bind(rule: SourceRule<never>, provider: AnyPreset, onFailure: Source['onFailure'] | undefined): SourceRule<never>;
+  /** Like `bind`, for the rule of one outbox message. */
+  bindMessage<Payload>(rule: SourceRule<Payload>, message: MessageName): SourceRule<Payload>;
+  /** Why the rule cannot publish. */
+  problems(rule: SourceRule<never>): readonly string[];
 }
 
 /** Returns `undefined` for any other handler. */
 export const publishingOf = (handler: unknown): Publishing | undefined =>
   typeof handler === 'function' ? Reflect.get(handler, 'oncehookPublishing') : undefined;
 
-/** The targets that some of the handlers publish to, or `undefined` if none publishes. */
-export function targetsOf(handlers: readonly unknown[]): readonly string[] | undefined {
-  const targets = handlers.flatMap((handler) => publishingOf(handler)?.targets ?? []);
+/** The targets of the handlers, including those of a consumer's topics, or `undefined` if none publishes. */
+export function publishedBy(...handlers: readonly unknown[]): readonly string[] | undefined {
+  const targets = handlers
+    .flatMap((handler) => [handler, ...(topicsOf(Object(handler))?.values() ?? [])])
+    .flatMap((handler) => publishingOf(handler)?.targets ?? []);
   return targets.length === 0 ? undefined : [...new Set(targets)];
 }
 

@@ -5,6 +5,7 @@ import { anyThat, optional } from '../core/options.ts';
 import { isName } from '../core/outbox/target.ts';
 import { asOriginal, originalSource, repairNameOf } from '../core/repair.ts';
 import { forwardingOf } from './forwarding.ts';
+import { publishingOf } from './publishing.ts';
 import type { EventEntry, Source, Sources } from './source.ts';
 
 const isMap = (given: unknown): given is object => typeof given === 'object' && given !== null && !Array.isArray(given);
@@ -40,6 +41,9 @@ function unsupportedIn(entry: unknown): readonly string[] {
       : [
           'a repair cannot forward, because the route would take it for the event. To send events again, use oncehook events replay',
         ]),
+    ...(publishingOf(handle) === undefined
+      ? []
+      : ['a repair cannot publish. To publish events again, use oncehook events replay']),
     ...(order === undefined ? [] : ['a repair cannot have order, because it runs for every selected event']),
   ];
 }

@@ -1,5 +1,7 @@
 import { anyThat, optional } from '../core/options.ts';
+import { DEFAULT_RETRY_FOR } from '../core/retry-period.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
+import { publishedBy } from './publishing.ts';
 import { allRulesOf } from './repairs.ts';
 import type { Sources } from './source.ts';
 
@@ -14,10 +16,13 @@ export const RETRY_FOR = optional(
 /** The longest `retryFor` of any rule and of the consumer, or `undefined` if none has one. */
 export const longestRetryFor = (
   sources: Sources,
-  consumer: { readonly retryFor?: DurationMs | undefined } | undefined,
+  consumer: { readonly handle?: unknown; readonly retryFor?: DurationMs | undefined } | undefined,
 ): DurationMs | undefined =>
-  [consumer, ...[...sources.values()].flatMap(allRulesOf)]
-    .flatMap((rule) => rule?.retryFor ?? [])
+  [
+    { retryFor: consumer?.retryFor ?? (publishedBy(consumer?.handle) && DEFAULT_RETRY_FOR) },
+    ...[...sources.values()].flatMap(allRulesOf),
+  ]
+    .flatMap((rule) => rule.retryFor ?? [])
     .toSorted((a, b) => b - a)[0];
 
 /** Explains why `retryFor` does not fit the dedup window, or returns `undefined`. */

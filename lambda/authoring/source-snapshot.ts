@@ -19,7 +19,7 @@ export function encodeSource(source: Source): string {
   const snapshot = {
     ...source,
     v: VERSION,
-    provider: { ...source.provider, handshake: undefined },
+    provider: { ...source.provider, handshake: undefined, secretFields: undefined },
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
     repairs: source.repairs && [...source.repairs].map(([name, rules]) => [name, [...rules.keys()]]),

@@ -62,7 +62,7 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
    * parks at once, and crashes still count toward `maxAttempts`. At most `hours(72)`, and less than the dedup window. It cannot be
    * combined with `ask-provider`.
    *
-   * @default park after `maxAttempts`
+   * @default park after `maxAttempts`, or after 20 hours for a rule that uses `forward` or `publish`
    */
   readonly retryFor?: DurationMs;
   /**

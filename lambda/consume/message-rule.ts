@@ -1,4 +1,5 @@
 import type { ConsumerOptions, MessageHandler } from '../authoring/once-consumer.ts';
+import { publishingOf } from '../authoring/publishing.ts';
 import { noHandlerFor, topicsOf } from '../authoring/topic-map.ts';
 import { summarise } from '../core/failure.ts';
 import type { Handler, SourceRule } from '../core/handler/handler.ts';
@@ -38,7 +39,7 @@ export function messageRule<Payload>(
       }
     };
   const handle = Object.assign(toHandler(consume), { oncehookStore: storeOf(consume) });
-  return {
+  const rule: SourceRule<Payload> = {
     handle,
     toHandler,
     around: options.around,
@@ -47,6 +48,7 @@ export function messageRule<Payload>(
     retryFor: options.retryFor,
     onConditionFailed: options.onConditionFailed ?? 'fail',
   };
+  return publishingOf(consume)?.bindMessage(rule, name) ?? rule;
 }
 
 /**

@@ -17,7 +17,7 @@ type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
  */
 export function createApply(
   config: Config,
-  { dynamodb, clock, chance, telemetry, mapStack, testGeneration }: ApplyParts,
+  { dynamodb, clock, chance, telemetry, mapStack, testGeneration, targets }: ApplyParts,
 ): ProcessEvent {
   const tables = { inbox: config.inboxTable, outbox: config.outboxTable, sequences: config.sequencesTable };
   return createProcessEvent({
@@ -27,6 +27,7 @@ export function createApply(
     telemetry,
     mapStack,
     testGeneration,
+    targets,
     inboxCreatedAt: readInboxCreatedAt(process.env),
     inbox: createInboxStore(dynamodb, tables),
     locks: createLockStore(dynamodb, tables.sequences),

@@ -11,6 +11,7 @@ import { UserError } from '../core/user-error.ts';
 import { readEnvironment } from '../environment.ts';
 import { createConsumeFunction } from './consume-function.ts';
 import { serve } from './serve.ts';
+import { connectTargets } from './targets.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 // The stack does not deploy this function unless the entry module exports a consumer.
@@ -20,6 +21,7 @@ if (consumer === undefined) {
 
 const config = readEnvironment('consume', process.env);
 const telemetry = createConsumerTelemetry(config.metricNamespace);
+const sqs = createSqsClient();
 const parts = {
   consumer,
   telemetry,
@@ -27,7 +29,8 @@ const parts = {
   clock: systemClock,
   chance: systemChance,
   dynamodb: createDynamoClient(),
-  sqs: createSqsClient(),
+  sqs,
+  targets: connectTargets(sqs),
 };
 const consume = createConsumeFunction(config, parts);
 

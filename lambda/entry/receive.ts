@@ -14,6 +14,7 @@ import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { unexpected } from '../receive/respond.ts';
 import { createReceiveFunction } from './receive-function.ts';
 import { serve } from './serve.ts';
+import { connectTargets } from './targets.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 const config = readEnvironment('receive', process.env);
@@ -22,6 +23,7 @@ const telemetry = createTelemetry(config.metricNamespace);
 const TIMEOUT_MS = 1500;
 const bodies = createBodyStore(config.bodiesBucket, TIMEOUT_MS);
 const history = readHistoryConfig(process.env);
+const sqs = createSqsClient(TIMEOUT_MS);
 const parts = {
   sources,
   telemetry,
@@ -29,7 +31,8 @@ const parts = {
   chance: systemChance,
   mapStack,
   dynamodb: createDynamoClient(),
-  sqs: createSqsClient(TIMEOUT_MS),
+  sqs,
+  targets: connectTargets(sqs, TIMEOUT_MS),
   secretsManager: new SecretsManagerClient(clientLimits(TIMEOUT_MS)),
   bodies,
   history: history === undefined ? undefined : { ...history, objects: bodies },

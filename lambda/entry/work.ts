@@ -12,6 +12,7 @@ import { METRICS } from '../contract.ts';
 import { SELF_TEST_SOURCE } from '../core/self-test.ts';
 import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { serve } from './serve.ts';
+import { connectTargets } from './targets.ts';
 import { withSelfTest } from './with-self-test.ts';
 import { createWorkFunction } from './work-function.ts';
 
@@ -21,6 +22,7 @@ const bodies = createBodyStore(config.bodiesBucket);
 const history = readHistoryConfig(process.env);
 const onOverdue = (value: number): void =>
   createLog(config.metricNamespace).measure([{ name: METRICS.historyOverdueMs, value }]);
+const sqs = createSqsClient();
 const parts = {
   sources,
   telemetry,
@@ -28,7 +30,8 @@ const parts = {
   chance: systemChance,
   mapStack,
   dynamodb: createDynamoClient(),
-  sqs: createSqsClient(),
+  sqs,
+  targets: connectTargets(sqs),
   bodies,
   history: history === undefined ? undefined : { ...history, objects: bodies, onOverdue },
 };

@@ -31,9 +31,10 @@ export function recordEffects(deps: EffectsDeps, processEvent: ProcessEvent): Pr
   };
 
   return async (event, context, invocation) => {
-    // The recorder sets `onClaimed` unless the source has `history: false`. A route's effects are its application's.
+    // The recorder sets `onClaimed` unless the source has `history: false`. The effects of a route or a target are another service's.
     const { rule, onClaimed } = context;
-    if (onClaimed === undefined || rule === undefined || storeOf<Store>(rule.handle)?.name === 'forward')
+    const store = rule && storeOf<Store>(rule.handle)?.name;
+    if (onClaimed === undefined || rule === undefined || store === 'forward' || store === 'publish')
       return processEvent(event, context, invocation);
 
     let committed: Committed | undefined;

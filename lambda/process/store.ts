@@ -9,6 +9,7 @@ import type { Claim } from '../core/inbox/claim.ts';
 import type { RowNotes } from '../core/inbox/row-notes.ts';
 import type { StoreName } from '../core/inbox/store-capabilities.ts';
 import type { AttemptMeasures, Invocation, Telemetry } from '../core/ports.ts';
+import type { Targets } from '../core/publication.ts';
 import type { DatabaseHealth, RouteCheckResult } from '../core/self-test.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
@@ -25,6 +26,8 @@ export interface ProcessDeps extends JoinDeps, ReleaseDeps, RecordDeps {
   /** Names of the inbox, outbox and sequences tables. */
   readonly reservedTables: readonly string[];
   readonly keysOf: KeysOf;
+  /** The buses and queues of `publish`. Absent if the receiver has none. */
+  readonly targets?: Targets | undefined;
   /** Names the deployed code. */
   readonly release?: string | undefined;
 }

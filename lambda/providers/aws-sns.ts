@@ -34,6 +34,8 @@ export function awsSns(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     id: [{ json: ['MessageId'] }],
     type: [[{ json: ['Type'] }]],
     eventTime: { from: { json: ['Timestamp'] }, unit: 'iso8601' },
+    // Each lets anyone end or restore the subscription.
+    secretFields: [['Token'], ['SubscribeURL'], ['UnsubscribeURL']],
     headers: ['x-amz-sns-message-id', 'x-amz-sns-message-type', 'x-amz-sns-subscription-arn', 'x-amz-sns-topic-arn'],
     deadlineSeconds: 15,
     controlTypes: ['UnsubscribeConfirmation'],

@@ -45,6 +45,7 @@ export function microsoftGraph(options: NoOptions = {}): ProviderPreset<CodeSche
       return lifecycleEvent === undefined ? undefined : [lifecycleEvent];
     },
     type: [[{ json: ['changeType'] }]],
+    secretFields: [['clientState']],
     deadlineSeconds: 3,
     controlTypes: LIFECYCLE_EVENTS,
     forwardedControlTypes: LIFECYCLE_EVENTS,

@@ -40,6 +40,7 @@ export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<Slac
       [{ json: ['type'] }],
     ],
     eventTime: { from: { json: ['event_time'] }, unit: 's' },
+    secretFields: [['token'], ['bot_access_token'], ['event', 'bot_access_token']],
     headers: ['x-slack-request-timestamp'],
     retryHeaders: { 'x-slack-retry-num': null, 'x-slack-retry-reason': null },
     deadlineSeconds: 3,

@@ -28,6 +28,8 @@ export function sslcommerz(options: NoOptions = {}): ProviderPreset<CodeScheme> 
     id: [{ json: ['val_id'] }, [{ json: ['tran_id'] }, { json: ['status'] }]],
     type: [[{ json: ['status'] }]],
     tags: [['tran_id'], ['val_id']],
+    // Both hashes allow the store password to be guessed offline.
+    secretFields: [['verify_sign'], ['verify_sign_sha2']],
     retryHorizonHours: 24,
     redelivers: false,
   });

@@ -33,6 +33,7 @@ export function zoom(options: NoOptions = {}): ProviderPreset & KnownTypes<ZoomE
     earlierIdRules: [{ version: 2, id: [] }],
     type: [[{ json: ['event'] }]],
     eventTime: { from: { json: ['event_ts'] }, unit: 'ms' },
+    secretFields: [['download_token']],
     headers: ['x-zm-request-id', 'x-zm-request-timestamp', 'x-zm-trackingid'],
     retryHeaders: { 'x-zoom-retry-num': null, 'x-zoom-retry-reason': null },
     deadlineSeconds: 3,

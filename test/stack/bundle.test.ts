@@ -142,6 +142,25 @@ describe('the receive function', () => {
     expect(presets.toSorted()).toEqual(['github', 'standard-webhooks', 'stripe']);
   });
 
+  it.each([
+    [undefined, []],
+    [['queue'], ['InvalidParameterValueException']],
+    [['bus'], ['InvalidParameterValueException', 'AWSEvents']],
+  ] as const)(
+    'with the target kinds %j contains only their clients, and no unused publish',
+    (targetKinds, expected) => {
+      const entry = resolve(import.meta.dirname, '../support/three-sources.ts');
+
+      const { bundles } =
+        targetKinds === undefined ? plain : bundleFunctions({ entry, runtime, outdir: aFolder(), targetKinds });
+
+      const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
+      expect(
+        ['InvalidParameterValueException', 'AWSEvents', 'PublishFailed'].filter((mark) => bundle.includes(mark)),
+      ).toEqual(expected);
+    },
+  );
+
   it('contains no credential chain, S3 client or CLI code', () => {
     const files = filesBehind('receive.mjs');
 

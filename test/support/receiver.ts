@@ -13,7 +13,7 @@ import type { WaitState } from '../../lambda/core/queue/wait-state.ts';
 import { epochMs, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
-import type { HistoryParts } from '../../lambda/function-parts.ts';
+import type { WorkParts } from '../../lambda/function-parts.ts';
 import type { HttpResponse } from '../../lambda/receive/respond.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
 import { CONFIG } from './config.ts';
@@ -81,7 +81,7 @@ export async function createReceiver(
   secrets: Readonly<Record<string, readonly string[]>>,
   maxBodyBytes = 1000,
   exchange: Exchange = async () => ({ kind: 'unavailable', reason: 'this test has no provider to ask' }),
-  given: Pick<HistoryParts, 'history'> & { readonly stage?: DynamoStage; readonly telemetry?: Telemetry } = {},
+  given: Pick<WorkParts, 'history' | 'targets'> & { readonly stage?: DynamoStage; readonly telemetry?: Telemetry } = {},
 ): Promise<Receiver> {
   const stage = given.stage ?? (await createMemoryStage());
   const warnings: string[] = [];
@@ -125,6 +125,7 @@ export async function createReceiver(
     secretsManager: secretsManager as never,
     bodies: given.history?.objects ?? objects.bodies,
     history: given.history,
+    targets: given.targets,
     exchange,
   };
   let receive = createReceiveFunction(config, parts);

@@ -1,4 +1,5 @@
 import type { EventDetails } from '../../base/views.ts';
+import { PUBLISHED } from '../../records/describe-effects.ts';
 import { NO_STATEMENTS } from '../../records/describe-response.ts';
 import { shownStatus } from '../../records/shown-status.ts';
 
@@ -26,13 +27,14 @@ const UNCERTAIN = ['unconfirmed', 'possibly-applied', 'ambiguous-id', 'expired']
  */
 export function describeStatus(event: EventDetails): string | undefined {
   const status = shownStatus(event);
-  const { parkReason, isForwarded, result, timeline } = event;
+  const { parkReason, isForwarded, isPublished, result, timeline } = event;
   if (parkReason !== null && UNCERTAIN.includes(parkReason))
     return 'The event may already have been applied. Check your data, then redrive or discard it.';
   if (parkReason === 'operator') return 'An operator stopped its retries. Redrive or discard it.';
   if (event.nextAttemptAt !== undefined) return `${MEANINGS[status]} A retry is scheduled.`;
-  if (status === 'superseded' && isForwarded && event.attempts > 1)
+  if (status === 'superseded' && (isForwarded || isPublished) && event.attempts > 1)
     return 'A newer event stopped its retries. An earlier request may have applied it.';
+  if (status === 'processed' && isPublished) return PUBLISHED;
   if (status !== 'processed' || !isForwarded) return MEANINGS[status];
 
   const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));

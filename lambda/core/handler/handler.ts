@@ -185,7 +185,7 @@ export interface OrderRule<Body = unknown> {
 export interface EventRule<Body = unknown> {
   /** The handler. */
   readonly handle: Handler<Body>;
-  /** Drops events that arrive out of order. With `forward` it also locks the resource, and excludes `serialize`. */
+  /** Drops events that arrive out of order. With `forward` or `publish` it also locks the resource, and excludes `serialize`. */
   readonly order?: OrderRule<Body>;
   /**
    * Runs one event at a time per key, across all sources. Use it to fetch a resource's current state and write it. It

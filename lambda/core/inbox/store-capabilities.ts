@@ -4,7 +4,7 @@
  */
 
 /** The values of an inbox row's `store`. They are stored data. */
-export type StoreName = 'postgres' | 'forward';
+export type StoreName = 'postgres' | 'forward' | 'publish';
 
 /** The capabilities that the attempt driver and the operator commands can rely on. */
 export interface StoreCapabilities {
@@ -45,8 +45,15 @@ const FORWARD: StoreCapabilities = {
     'this event was forwarded and may have been applied, and the current handler cannot check. Restore forward() and redrive, or, if the application did not apply it, run inbox clear and redrive',
 };
 
+const PUBLISH: StoreCapabilities = {
+  ...FORWARD,
+  changedStoreAdvice:
+    'a target may have received this event. Restore publish() and redrive, or, to run the current handler anyway, run inbox clear and redrive',
+};
+
 /** The capabilities of a named store. A name from a later release is treated as a SQL database. */
-export const capabilitiesOf = (store: string): StoreCapabilities => (store === 'forward' ? FORWARD : POSTGRES);
+export const capabilitiesOf = (store: string): StoreCapabilities =>
+  store === 'forward' ? FORWARD : store === 'publish' ? PUBLISH : POSTGRES;
 
 /**
  * Whether a store has a capability. DynamoDB (`undefined`) needs none, because it commits the handler's writes together

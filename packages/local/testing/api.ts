@@ -15,6 +15,8 @@ export interface TestReceiverOptions<Table extends string = string> {
   readonly tables?: Readonly<Record<Table, TestTable>>;
   /** Values that `secret(key)` returns. An unlisted secret returns its key. */
   readonly secrets?: Readonly<Record<string, string>>;
+  /** The targets of `publish`, under the same keys as in the construct's `targets` prop. `fifo` is a FIFO queue. */
+  readonly targets?: Readonly<Record<string, 'bus' | 'queue' | 'fifo'>>;
   /** Runs SQL handlers on a test database, such as PGlite, and creates Oncehook's schema in it. */
   readonly postgres?: TestDatabase | readonly TestDatabase[];
   /** Failed attempts before an event is parked. @default 5 */
@@ -128,6 +130,20 @@ export interface TestMessage {
   readonly group?: string;
 }
 
+/** One copy of an event or message that a target accepted. */
+export interface TestPublished {
+  readonly target: string;
+  /** The key by which a reader deduplicates. */
+  readonly key: string;
+  readonly source: string;
+  /** The event type or message topic. */
+  readonly type: string;
+  /** The JSON text that was sent. */
+  readonly body: string;
+  /** The message group in a FIFO queue. It is not enumerable, so `toEqual` skips it. */
+  readonly group?: string | undefined;
+}
+
 /** An event or message in a dead-letter queue. */
 export type TestParked = Omit<TestOutcome, 'outcome'>;
 
@@ -150,6 +166,8 @@ export interface TestReceiver<Table extends string = string> {
    * does. Call `drain()` to run it. Its outcomes have the source `repair:<name>:<source>`.
    */
   repair(name: string, source: string): void;
+  /** Makes the next `times` sends to a target fail, or by default all of them. Pass 0 to end the outage. */
+  failTarget(target: string, times?: number): void;
   /** Puts items into a table. */
   seed(table: Table, ...items: readonly object[]): void;
   /** Returns one item, or `undefined` if it does not exist. */
@@ -160,6 +178,8 @@ export interface TestReceiver<Table extends string = string> {
   readonly outcomes: readonly TestOutcome[];
   /** Every committed message so far, oldest first. */
   readonly messages: readonly TestMessage[];
+  /** Every copy that a target has accepted so far, oldest first. FIFO queues do not drop duplicates here. */
+  readonly published: readonly TestPublished[];
   /** The current contents of the dead-letter queues. */
   readonly parked: readonly TestParked[];
   /** The time on the receiver's clock. */

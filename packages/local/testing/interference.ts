@@ -38,7 +38,8 @@ export interface ScheduleInterference extends Interference {
 export function createInterference(due: Fault | undefined, stage: Stage): ScheduleInterference {
   const faults = new Map<string, Fault>();
   const unchecked = new Set<string>();
-  const withTransaction = new Set<string>();
+  /** The events whose effects the schedule can interleave: those with a SQL transaction, and published ones. */
+  const observed = new Set<string>();
   // The next event must not inherit the paused handler's async context, or its queries on the ambient client would run
   // in the paused handler's transaction.
   const inTestContext = AsyncLocalStorage.snapshot();
@@ -70,7 +71,7 @@ export function createInterference(due: Fault | undefined, stage: Stage): Schedu
   }
 
   const interleave: Interleave = async (key, transaction) => {
-    withTransaction.add(key);
+    observed.add(key);
     if (!stage.hasNext()) return undefined;
     const obstacle = await findObstacle(transaction);
     if (obstacle !== undefined) return void unchecked.add(obstacle);
@@ -99,7 +100,8 @@ export function createInterference(due: Fault | undefined, stage: Stage): Schedu
     async at(point, { key }, which) {
       if ((point === 'settle' || point === 'after-commit') && key === due?.key) await next?.catch(() => {});
       if (point === 'settle') return 'continue';
-      if (point === 'before-mark' && !withTransaction.has(key) && stage.hasNext()) unchecked.add(UNCHECKED.route);
+      if (which?.startsWith('publish:') === true) observed.add(key);
+      if (point === 'before-mark' && !observed.has(key) && stage.hasNext()) unchecked.add(UNCHECKED.route);
       if (point === 'before-transaction' && reach({ action: 'hold', key, point, which })) await startNext();
       // The paused handler may own a resource that the next event needs, such as a mutex. `hold` therefore resumes the
       // handler if the next event stalls.

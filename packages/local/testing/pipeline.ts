@@ -3,10 +3,12 @@
 import type { GetItemCommandOutput } from '@aws-sdk/client-dynamodb';
 import { startInvocation, systemChance } from '../../../lambda/adapters/system.ts';
 import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
+import { publishedBy } from '../../../lambda/authoring/publishing.ts';
 import { longestRetryFor, retryWindowProblem } from '../../../lambda/authoring/retry-for.ts';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import { INBOX, OUTBOX, SEQUENCES } from '../../../lambda/contract.ts';
 import type { BodyStore } from '../../../lambda/core/ports.ts';
+import type { Targets } from '../../../lambda/core/publication.ts';
 import { plus } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
@@ -33,6 +35,7 @@ export interface PipelineDeps {
   readonly consumer: Consumer | undefined;
   readonly clock: TestClock;
   readonly queues: Queues;
+  readonly targets: Targets;
   readonly control: Pick<Control, 'interference'>;
 }
 
@@ -49,6 +52,15 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
   const config = buildConfig(options);
   const problem = retryWindowProblem(longestRetryFor(sources, consumer), config.dedupWindowDays);
   if (problem !== undefined) throw new UserError(`testReceiver: ${problem}`);
+  const handlers = [...sources.values()].flatMap(({ rules }) => [...rules.values()].map(({ handle }) => handle));
+  const unknown = publishedBy(consumer?.handle, ...handlers)?.find(
+    (name) => !Object.hasOwn(options.targets ?? {}, name),
+  );
+  if (unknown !== undefined) {
+    throw new UserError(
+      `testReceiver: publish() uses the unknown target "${unknown}". Add it to the targets option, as 'bus', 'queue' or 'fifo'.`,
+    );
+  }
   const stream: object[] = [];
   const store = createStore({
     now: clock.now,
@@ -80,6 +92,7 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     testGeneration: createTestGenerations(),
     recoveries: options.earlyRetry === true ? createRecoveries() : NO_RECOVERIES,
     sqs: queues.client,
+    targets: deps.targets,
     bodies: createBodies(config.bodiesBucket),
     secretsManager: { send: async () => ({ SecretString }) },
     exchange: async () => ({ kind: 'unavailable', reason: 'testReceiver does not contact providers' }) as const,

@@ -16,6 +16,7 @@ import { createPipeline } from './pipeline.ts';
 import { openProcessEnvironment } from './process-environment.ts';
 import { createQueues, type QueuedMessage } from './queues.ts';
 import { createRecorder, type Recorder, withHiddenWarnings } from './recorder.ts';
+import { createTestTargets } from './targets.ts';
 import { validateOptions } from './validate-options.ts';
 
 /**
@@ -65,7 +66,15 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   const queues = createQueues(clock, (message) => {
     if (message.queue === QUEUES.outbox.name) messages.push(describeMessage(message));
   });
-  const { store, repair, receive, runQueues } = createPipeline(options, { sources, consumer, clock, queues, control });
+  const { targets, published, fail } = createTestTargets(options.targets, clock);
+  const { store, repair, receive, runQueues } = createPipeline(options, {
+    sources,
+    consumer,
+    clock,
+    queues,
+    targets,
+    control,
+  });
   const environment = await openProcessEnvironment(store, options);
   const restores = [environment.close];
   let isClosed = false;
@@ -106,6 +115,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   return {
     outcomes,
     messages,
+    published,
     send: (name, body, sendOptions = {}) => control.send(name, body, sendOptions),
     drain: () => runUntil(Number.POSITIVE_INFINITY),
     async advance(ms) {
@@ -121,6 +131,13 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
       }
     },
     repair,
+    failTarget(target, times = Number.POSITIVE_INFINITY) {
+      const known = Object.keys(options.targets ?? {});
+      if (!known.includes(target)) throw unknownName('target', target, known);
+      if (!(times >= 0) || Math.floor(times) !== times)
+        throw new UserError('failTarget: expected a whole number of sends, 0 or more.');
+      fail(target, times);
+    },
     seed(table, ...items) {
       const TableName = tableName(table);
       for (const item of items)

@@ -26,6 +26,13 @@ const OPTIONS = options({
     v.record(v.string(), options({ ...keys, indexes: v.optional(v.record(v.string(), options(keys))) })),
   ),
   secrets: v.optional(v.record(v.string(), v.string('Expected a string'), 'Expected strings by key')),
+  targets: v.optional(
+    v.record(
+      v.string(),
+      v.picklist(['bus', 'queue', 'fifo'], "Expected 'bus', 'queue' or 'fifo'"),
+      'Expected kinds by key',
+    ),
+  ),
   postgres: v.optional(v.union([database, v.array(database)], 'Expected { db, database }, with db from postgres()')),
   maxAttempts: v.optional(positiveInteger),
   dedupWindowDays: v.optional(v.union([positiveInteger, v.literal('forever')])),

@@ -7,6 +7,7 @@ import { createOperatorQueue } from '../../../cli/aws/operator-queue.ts';
 import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts';
 import { openEventServices } from '../../../cli/records/event-services.ts';
 import { HISTORY } from '../../../lambda/contract.ts';
+import type { Targets } from '../../../lambda/core/publication.ts';
 import { days } from '../../../lambda/core/time.ts';
 import {
   defineSources,
@@ -42,6 +43,7 @@ interface Options {
   readonly tags?: () => unknown;
   /** Additional sources. */
   readonly sources?: Sources;
+  readonly targets?: Targets;
 }
 
 /** The real receiver, worker and CLI with event history, over in-memory AWS. Each applied event adds 1 to a counter. */
@@ -59,7 +61,11 @@ export async function aHistory(options: Options = {}) {
     options.isOff === true
       ? undefined
       : { ...HISTORY_CONFIG, effects: options.effects, objects, onOverdue, ...noTimeout };
-  const receiver = await createReceiver(sources, secrets, 4 * 1024 * 1024, undefined, { stage, history });
+  const receiver = await createReceiver(sources, secrets, 4 * 1024 * 1024, undefined, {
+    stage,
+    history,
+    targets: options.targets,
+  });
   const { clock, queues } = receiver;
 
   const base = await anOperatorOfADeployment();

@@ -1,0 +1,63 @@
+import { SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
+import { MAX_MESSAGE_BYTES } from '../../contract.ts';
+import type { Publication, PublishResult, Targets } from '../../core/publication.ts';
+import { fairGroupOf } from '../../core/queue/fair-group.ts';
+import type { TargetsConfig } from '../../environment.ts';
+import { toMessageBody } from '../sqs/message-body.ts';
+import { sizeOf, textAttributes } from '../sqs/send-batch.ts';
+import type { Buses } from './buses.ts';
+import { failureOf, tooLarge } from './send-failure.ts';
+
+type Sqs = Pick<SQSClient, 'send'>;
+
+/** @param buses Absent if no target is a bus. */
+export function createTargets(config: TargetsConfig, sqs: Sqs, buses: Buses | undefined): Targets {
+  const targets = new Map(Object.entries(config));
+  return {
+    async send(name, publication, signal) {
+      const target = targets.get(name);
+      if (target !== undefined && 'queue' in target) return sendToQueue(sqs, target.queue, publication, signal);
+      if (target !== undefined && buses !== undefined) return buses.send(target.bus, publication, signal);
+      return { kind: 'failed', reason: "it is not in the construct's targets prop" };
+    },
+    async checkBus(name) {
+      const target = targets.get(name);
+      return target !== undefined && 'bus' in target ? buses?.check(target.bus) : undefined;
+    },
+  };
+}
+
+/**
+ * The errors that blame the message itself. `InvalidParameterValue` means that it exceeds the queue's own
+ * `MaximumMessageSize`.
+ */
+const PERMANENT = ['InvalidMessageContents', 'InvalidParameterValue', 'InvalidParameterValueException'];
+
+/**
+ * Replaces the characters that SQS rejects. An attribute is plain text, and so has no escapes.
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_SendMessage.html
+ */
+const toAttribute = (text: string): string =>
+  text.replaceAll(/[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
+
+async function sendToQueue(
+  sqs: Sqs,
+  url: string,
+  { key, source, type, eventId, body, group }: Publication,
+  abortSignal: AbortSignal,
+): Promise<PublishResult> {
+  const message = {
+    QueueUrl: url,
+    MessageBody: toMessageBody(body),
+    MessageAttributes: textAttributes({ id: key, source, type: toAttribute(type), eventId: toAttribute(eventId) }),
+    ...(url.endsWith('.fifo') && { MessageDeduplicationId: key, MessageGroupId: fairGroupOf(group()) }),
+  };
+  const bytes = sizeOf(message);
+  if (bytes > MAX_MESSAGE_BYTES) return tooLarge(bytes, MAX_MESSAGE_BYTES);
+  try {
+    const { MessageId: id } = await sqs.send(new SendMessageCommand(message), { abortSignal });
+    return id ? { kind: 'accepted', id } : { kind: 'failed', reason: 'the response does not confirm the message' };
+  } catch (error) {
+    return failureOf(error, PERMANENT);
+  }
+}

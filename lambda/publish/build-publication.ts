@@ -1,0 +1,106 @@
+/** Decides what is published for an event or an outbox message. */
+import { encodePayload } from '../core/encoding/json-payload.ts';
+import type { InboundEvent } from '../core/event.ts';
+import type { WebhookEvent } from '../core/handler/handler.ts';
+import { Permanent } from '../core/handler/handler-errors.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { idempotencyKeyOf } from '../core/inbox/generation.ts';
+import { eventOfMessage, sha256Hex, sourceOfMessage } from '../core/inbox/inbox-key.ts';
+import type { MessageName } from '../core/outbox/outbox-row.ts';
+import type { Publication } from '../core/publication.ts';
+import { originalSource } from '../core/repair.ts';
+import { plainBodyOf } from '../forward/build-request.ts';
+import { isRecord } from '../providers/engine/body-path.ts';
+import { looksLikeJson } from '../providers/engine/form.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+
+/**
+ * Options of `publish`. For an outbox message, the `event` of both functions has the topic as its `type`, the payload as its
+ * `body`, and the `source` and `id` of the event that emitted it.
+ */
+export interface PublishOptions<Body = unknown> {
+  /**
+   * Returns the value to publish as JSON, in place of the provider's payload. The preset's `secretFields` are missing from
+   * `event.body`, but not from `event.rawBody`.
+   *
+   * @example body: (event) => ({ shop: event.headers['x-shopify-shop-domain'], order: event.body })
+   * @default the provider's payload, or the message's
+   */
+  readonly body?: ((event: WebhookEvent<Body>) => unknown) | undefined;
+  /**
+   * Returns the message group for FIFO queues. A value that SQS would reject, because it has over 128 characters, a space or a
+   * character outside ASCII, is replaced by its SHA-256. Other targets ignore this option.
+   *
+   * @default an outbox message's group, or else the key
+   */
+  readonly group?: ((event: WebhookEvent<Body>) => string) | undefined;
+}
+
+/** The preset of a published event, or the name of a published message. */
+export type Origin =
+  | { readonly provider: Pick<AnyPreset, 'body' | 'secretFields'>; readonly message?: undefined }
+  | { readonly provider?: undefined; readonly message: MessageName };
+
+/**
+ * @param given The event as a handler would get it, after the rule's `schema`.
+ * @throws The error of the `body` option, or OncehookError `INVALID_WORK` if its result has no JSON form.
+ */
+export async function buildPublication(
+  claim: Pick<Claim, 'event' | 'generation'>,
+  given: WebhookEvent<never>,
+  { provider, message }: Origin,
+  options: PublishOptions<never>,
+): Promise<Publication> {
+  const withoutSecrets = <Body>(body: Body): Body => (provider?.secretFields ?? []).reduce(without, body);
+  const event = { ...given, ...(message && emitterOf(message)), body: withoutSecrets(given.body) };
+  // The raw body still has the secrets, so `body: (event) => event` must not include it.
+  Object.defineProperty(event, 'rawBody', { enumerable: false });
+  const key = message === undefined ? idempotencyKeyOf(claim.event.key, claim.generation) : sha256Hex(message.id);
+  const { body, group } = options;
+  return {
+    key,
+    source: event.source,
+    type: event.type,
+    eventId: event.id,
+    body:
+      body === undefined
+        ? await payloadOf(claim.event, withoutSecrets(claim.event.body), provider?.body)
+        : toJson(await body(event), 'publish(): the result of the body option'),
+    group: () => (group === undefined ? (message?.group ?? key) : requireGroup(group(event))),
+  };
+}
+
+function emitterOf({ id }: MessageName): Pick<WebhookEvent, 'source' | 'id'> {
+  const source = sourceOfMessage(id);
+  return { source: originalSource(source), id: eventOfMessage(id).slice(source.length + 1) };
+}
+
+/** Copies a value without the field at a path. Returns the value itself if it has no such field. */
+function without<Value>(value: Value, [name = '', ...rest]: readonly string[]): Value {
+  if (!isRecord(value) || !Object.hasOwn(value, name)) return value;
+  const copy = { ...value };
+  if (rest.length === 0) return Reflect.deleteProperty(copy, name) ? copy : value;
+  const inner = without(value[name], rest);
+  return inner === value[name] ? value : { ...copy, [name]: inner };
+}
+
+/** The provider's own text if it is the JSON of exactly `body`. Otherwise `body` is serialized. */
+async function payloadOf(event: InboundEvent, body: unknown, format: AnyPreset['body'] = 'json'): Promise<string> {
+  const isWholeBody = body === event.body && event.itemIndex === undefined && event.packedBody === undefined;
+  if (isWholeBody && format !== 'text' && format !== 'raw') {
+    const text = new TextDecoder().decode(await plainBodyOf(event));
+    if (looksLikeJson(text)) return text;
+  }
+  return toJson(body, 'publish(): the body');
+}
+
+const toJson = (value: unknown, name: string): string =>
+  encodePayload(value instanceof Uint8Array ? Buffer.from(value).toString('base64') : value, name);
+
+function requireGroup(group: unknown): string {
+  if (typeof group === 'bigint' || Number.isSafeInteger(group)) return String(group);
+  if (typeof group === 'string' && group !== '') return group;
+  // An async function's rejection must not end the process.
+  if (group instanceof Promise) group.catch(() => {});
+  throw new Permanent('the group option must synchronously return a non-empty string');
+}

@@ -1,0 +1,72 @@
+import type { ConsumedMessage, ConsumerWork } from '../authoring/once-consumer.ts';
+import { isTargetName, type Publishing } from '../authoring/publishing.ts';
+import type { HandlerAnswer, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
+import { Permanent } from '../core/handler/handler-errors.ts';
+import { anyThat, optional, readOptions } from '../core/options.ts';
+import { DEFAULT_RETRY_FOR } from '../core/retry-period.ts';
+import { UserError } from '../core/user-error.ts';
+import type { Origin, PublishOptions } from './build-publication.ts';
+import { createPublishStore } from './publish-store.ts';
+
+/**
+ * Creates a handler that sends each event or outbox message to EventBridge buses or SQS queues. A target that fails is
+ * retried, by default for 20 hours, and neither repeats nor delays the others.
+ *
+ * Delivery is at least once. Every copy has the same key, by which a reader can deduplicate: `oncehook:KEY` in a bus
+ * event's `resources`, or the attribute `id` of a queue's message. Replaying an event gives it a new key.
+ *
+ * @param targets One or more keys of the construct's `targets` prop.
+ * @example
+ * export const sources = defineSources({
+ *   stripe: { provider: stripe(), on: { '*': publish('orders'), 'invoice.paid': publish(['orders', 'audit']) } },
+ * });
+ * export const consumer = onceConsumer({ 'order.paid': publish('orders') });
+ * @throws An error for an invalid target name or option.
+ */
+export function publish<Body = unknown>(
+  targets: string | readonly string[],
+  options: PublishOptions<Body> = {},
+): (input: WebhookEvent<Body> | ConsumedMessage<Body>, work: ConsumerWork) => HandlerAnswer {
+  const names = [...new Set([targets].flat())];
+  if (names.length === 0 || !names.every(isTargetName)) {
+    throw new UserError(
+      "publish() takes a key of the construct's targets prop, or a list of them, as in publish(['orders', 'audit']). A key has 1 to 40 letters, digits, hyphens or underscores",
+    );
+  }
+  if (typeof options === 'string')
+    throw new UserError("publish() takes several targets as a list: publish(['orders', 'audit'])");
+  const { problems } = readOptions(options, { body: FUNCTION, group: FUNCTION });
+  if (problems.length > 0) throw new UserError(problems.map((problem) => `publish() ${problem}`).join('; '));
+
+  const bound = <Rule extends Pick<SourceRule, 'retryFor'>>(rule: Rule, origin: Origin, isRetried = true): Rule => ({
+    ...rule,
+    handle: Object.assign(refuseCalls(), {
+      oncehookPublishing,
+      oncehookStore: createPublishStore(names, origin, options),
+    }),
+    ...(isRetried && { retryFor: rule.retryFor ?? DEFAULT_RETRY_FOR }),
+  });
+  const oncehookPublishing: Publishing = {
+    targets: names,
+    bind: (rule, provider, onFailure) => bound(rule, { provider }, onFailure !== 'ask-provider'),
+    bindMessage: (rule, message) => bound(rule, { message }),
+    problems: ({ order, serialize }) =>
+      order !== undefined && serialize !== undefined
+        ? ['publish() cannot have both `order` and `serialize`. Remove `serialize`: `order` already locks the resource']
+        : [],
+  };
+  return Object.assign(refuseCalls(), { oncehookPublishing });
+}
+
+const FUNCTION = /* @__PURE__ */ optional(
+  /* @__PURE__ */ anyThat(
+    'a function of the event',
+    (given): given is (event: WebhookEvent) => unknown => typeof given === 'function',
+  ),
+);
+
+const refuseCalls = () => async (): Promise<void> => {
+  throw new Permanent(
+    "publish() cannot be called from another function. Register it in a source's `on` or in onceConsumer, and test it with testReceiver. To publish from a handler, call work.emit and publish that topic.",
+  );
+};
