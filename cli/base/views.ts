@@ -130,6 +130,8 @@ export interface EventMessage {
 export interface EventRow extends EventKey {
   readonly key: string;
   readonly type: string;
+  /** Set if `type` has the greatest length that is stored, and so may have been longer. */
+  readonly isTypeCut?: true | undefined;
   readonly status: string;
   readonly receivedAt: string;
   readonly attempts: number;

@@ -3,6 +3,7 @@ import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
+import { shownError } from '../records/shown-text.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 
@@ -65,8 +66,8 @@ export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: Failure
   const since = (iso(message.sentAt) ?? '-').padEnd(24);
   const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${abridged(types[0] ?? '')})`;
   const error = deadLetter.kind === 'event' ? deadLetter.envelope.wait?.parked?.lastError : consumerError;
-  const shownError = error === undefined ? '' : `  ${error.name}: ${error.message}`;
-  return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${shownError}`);
+  const why = error === undefined ? '' : `  ${shownError(error)}`;
+  return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${why}`);
 }
 
 /** The source and event ID, outbox ID or message ID, quoted so that it can be pasted into another command. */

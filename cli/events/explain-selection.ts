@@ -1,12 +1,14 @@
 /** Shows what `events repair` and `events replay` understood and selected, before they ask. */
+
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { printable } from '../base/printable.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type RecordedEvent, splitKey } from '../records/event-summary.ts';
+import { type RecordedEvent, splitKey, typeOf } from '../records/event-summary.ts';
 import { countOf, nameOf } from '../records/report.ts';
+import { shownType } from '../records/shown-text.ts';
 import type { Explanation } from './bulk.ts';
 import { checkHistoryStart } from './history-start.ts';
 import { REUSED_STEP } from './select-applied.ts';
@@ -64,7 +66,7 @@ export function explainSelection(
       const { release, at } = application;
       firstAt = epochMs(Math.min(firstAt ?? at, at));
       if (progress === 'left out') return;
-      const [type] = record.types;
+      const type = shownType(typeOf({ record, inbox }));
       const key = JSON.stringify([release, type]);
       const { count = 0, first = at, last = at } = groups.get(key) ?? {};
       groups.set(key, {

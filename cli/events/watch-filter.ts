@@ -2,8 +2,9 @@ import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { createSeenValues } from '../base/seen-values.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type EventStatus, type KnownEvent, splitKey, statusOf } from '../records/event-summary.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, typeOf } from '../records/event-summary.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
+import { shownType } from '../records/shown-text.ts';
 
 export interface WatchedFilter {
   /** The same filter, which also notes the values of the events that a search reads. */
@@ -41,7 +42,7 @@ export function watchFilter(
     const { key, receivedAt } = record === undefined ? inbox.row : record;
     seen.add({
       source: splitKey(key).source,
-      type: record === undefined ? inbox.row.type : record.types[0],
+      type: shownType(typeOf(event)),
       status: statusOf(event),
       ...(hidesTags === undefined && { tag: record?.tags }),
       release: inbox?.row.application?.release,

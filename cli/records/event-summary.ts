@@ -1,14 +1,24 @@
 import { adviceFor } from '../../lambda/core/event-warning.ts';
-import type { HistoryRecord, OperatorNote } from '../../lambda/core/history/history-record.ts';
+import {
+  type HistoryRecord,
+  MAX_RECORD_TYPE_CHARACTERS,
+  type OperatorNote,
+} from '../../lambda/core/history/history-record.ts';
 import { outboxId } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import {
+  INBOX_STATUSES,
+  type InboxRow,
+  type InboxStatus,
+  MAX_ROW_TYPE_CHARACTERS,
+} from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { type EpochMs, type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import type { EventMessage, TimelineEntry } from '../base/views.ts';
 import { type Supersession, supersessionsOf } from './sequence-report.ts';
+import { mayBeCut } from './shown-text.ts';
 import { type OperatorAction, timelineOf } from './timeline.ts';
 
 /** The inbox statuses, plus those that exist only in history. An `archived` event no longer has an inbox row. */
@@ -31,6 +41,8 @@ export interface EventSummary {
   readonly source: string;
   readonly eventId: string;
   readonly type: string;
+  /** Set if `type` has the greatest length that is stored, and so may have been longer. */
+  readonly isTypeCut?: true | undefined;
   readonly status: EventStatus;
   readonly receivedAt: string;
   readonly attempts: number;
@@ -123,6 +135,12 @@ const queuedAtOf = ({ record }: KnownEvent): EpochMs | undefined =>
 export const ownTimeOf = (event: KnownEvent): EpochMs =>
   queuedAtOf(event) ?? (event.record === undefined ? event.inbox.row : event.record).receivedAt;
 
+export function typeOf({ record, inbox }: KnownEvent): Pick<EventSummary, 'type' | 'isTypeCut'> {
+  const type = record === undefined ? inbox.row.type : record.types[0];
+  const max = record === undefined ? MAX_ROW_TYPE_CHARACTERS : MAX_RECORD_TYPE_CHARACTERS;
+  return mayBeCut(type, max) ? { type, isTypeCut: true } : { type };
+}
+
 export function summaryOf(event: KnownEvent): EventSummary {
   const { record, inbox } = event;
   const { key, receivedAt } = record === undefined ? inbox.row : record;
@@ -136,7 +154,7 @@ export function summaryOf(event: KnownEvent): EventSummary {
     key,
     source,
     eventId,
-    type: record === undefined ? inbox.row.type : record.types[0],
+    ...typeOf(event),
     status,
     receivedAt: toIso(receivedAt),
     attempts: inbox?.row.attempts ?? 0,

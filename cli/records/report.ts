@@ -10,6 +10,7 @@ import type { InspectedEvent } from './inspect-event.ts';
 import { userFrames } from './row-report.ts';
 import { describeSupersession, earlierRequestNotes } from './sequence-report.ts';
 import { describeError, isWaiting, shownStatus } from './shown-status.ts';
+import { shownError, shownMessage, shownType } from './shown-text.ts';
 import { shownTime } from './shown-time.ts';
 
 export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
@@ -24,12 +25,12 @@ export const nameOf = ({ source, eventId }: Pick<EventSummary, 'source' | 'event
   printable(`${source} ${shellWord(eventId)}`);
 
 export function summaryAsLine(event: EventSummary): string {
-  const { type, repair, tags, lastError, parkReason, release, messages = [] } = event;
+  const { repair, tags, lastError, parkReason, release, messages = [] } = event;
   const why = lastError === null ? parkReason : describeError(lastError);
   const columns = [
     shownStatus(event).padEnd(10),
     shownTime(event),
-    `${nameOf(event)} (${repair === undefined ? '' : 'repair of '}${type})`,
+    `${nameOf(event)} (${repair === undefined ? '' : 'repair of '}${shownType(event)})`,
     tags.length === 0 ? null : `[${tags.join(', ')}]`,
     release === undefined ? null : `release ${release}`,
     why,
@@ -60,7 +61,7 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
   const hasBodies = timeline.some(({ response }) => response?.hasBody === true && bodies[response.at] === undefined);
   const lines: readonly Line[] = [
     ['status', event.parkReason === null ? status : `${status} (${event.parkReason})`],
-    ['because', status === 'waiting' ? (lastError?.message ?? null) : null],
+    ['because', status === 'waiting' ? shownMessage(lastError) : null],
     ['inbox', inbox === null || inbox.status === event.status ? null : inbox.status],
     ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
     ...earlierRequestNotes(event, event.isForwarded || event.isPublished === true).map((note): Line => ['note', note]),
@@ -75,7 +76,7 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
     ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),
     ['repair of', event.repair === undefined ? null : nameOf({ ...event, source: event.repair.source })],
     ['queued', event.queuedAt ?? null],
-    ['type', event.type],
+    ['type', shownType(event)],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
     ['result', event.result === null ? null : stringifyJson(event.result)],
     ['attempts', inbox === null ? '0' : `${event.attempts} started, ${inbox.failedAttempts} failed${waits}`],
@@ -122,7 +123,7 @@ function entryAsLines(
     [isWaiting(error) ? 'waiting' : label, `${at}${failure}${decision}`],
     ['', error?.location === undefined ? null : `at ${error.location}`],
     ...(showsStack ? userFrames(error?.stack) : []).map((frame, n): Line => [n === 0 ? '  stack' : '', frame]),
-    ...(error?.causes ?? []).map(({ name, message }): Line => ['', `caused by ${name}: ${message}`]),
+    ...(error?.causes ?? []).map((cause): Line => ['', `caused by ${shownError(cause)}`]),
     ['  response', response === undefined ? null : describeResponse(response)],
     [BODY_LABEL, response === undefined ? null : (bodies[response.at] ?? null)],
   ];

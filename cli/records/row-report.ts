@@ -1,10 +1,12 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import { MAX_ROW_TYPE_CHARACTERS } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
 import { nextAttemptOf, retryUntilOf } from './event-summary.ts';
 import { describeSupersession, supersessionsOf } from './sequence-report.ts';
+import { markCut, shownError } from './shown-text.ts';
 
 /** A row's `--json` output. It omits step results and the claim token. */
 export const rowAsJson = ({ row, processedAt, result, lastError, history, conflicts }: InboxRecord) => ({
@@ -34,7 +36,7 @@ export function rowAsText({ row, processedAt, result, lastError, history, confli
   const lines: (readonly [string, string | undefined])[] = [
     ['status', row.status],
     ...supersessionsOf({ conflicts }).map((each) => ['because', describeSupersession(each)] as const),
-    ['type', row.type],
+    ['type', markCut(row.type, MAX_ROW_TYPE_CHARACTERS)],
     ['received', toIso(row.receivedAt)],
     ['processed', processedAt],
     ['applied as', row.appliedAs?.replace('#', ' ')],
@@ -43,10 +45,10 @@ export function rowAsText({ row, processedAt, result, lastError, history, confli
     ['attempts', `${row.attempts} started, ${row.failures} failed`],
     ['next retry', nextAttemptOf(row.status, row)],
     ['retried until', retryUntilOf(row.status, row)],
-    ['last error', lastError === undefined ? undefined : `${lastError.name}: ${lastError.message} (${lastError.at})`],
+    ['last error', lastError === undefined ? undefined : `${shownError(lastError)} (${lastError.at})`],
     ['location', lastError?.location],
     ...userFrames(lastError?.stack).map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
-    ...(lastError?.causes ?? []).map(({ name, message }) => ['caused by', `${name}: ${message}`] as const),
+    ...(lastError?.causes ?? []).map((cause) => ['caused by', shownError(cause)] as const),
     ...finishedSteps(row.steps).map(([name, step]) => ['step done', `${name} (${step.finishedAt})`] as const),
     ...history.map(({ at, by, reason, was }) => ['cleared', `${at} by ${by}, was ${was}: ${reason}`] as const),
     ['body sha256', row.bodyHash],
@@ -65,10 +67,10 @@ export function listedAsText(listed: ListedRow): string {
   if (listed.kind === 'unreadable') return printable(`unreadable  ${listed.key}: ${listed.reason}`);
   const { row, result, lastError } = listed.record;
   const returned = result === undefined ? '' : `  ${abridged(stringifyJson(result))}`;
-  const error = lastError === undefined ? '' : `  ${lastError.name}: ${lastError.message}`;
+  const error = lastError === undefined ? '' : `  ${shownError(lastError)}`;
   const tries = String(row.attempts).padStart(5);
   return printable(
-    `${row.status.padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${row.type})${returned}${error}`,
+    `${row.status.padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${markCut(row.type, MAX_ROW_TYPE_CHARACTERS)})${returned}${error}`,
   );
 }
 

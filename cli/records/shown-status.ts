@@ -1,5 +1,7 @@
 /** How the CLI's text and the console name a status. JSON keeps the stored one. */
+
 import type { Failure } from '../base/views.ts';
+import { shownError, shownMessage } from './shown-text.ts';
 
 /** Whether the attempt ended because its handler asked to wait. That is not a failure, and the message is the reason. */
 export const isWaiting = (error: Pick<Failure, 'name'> | null | undefined): boolean => error?.name === 'RetryLater';
@@ -13,5 +15,4 @@ export const shownStatus = ({
 }): string => (status === 'failed' && isWaiting(lastError) ? 'waiting' : status);
 
 /** An error on one line, or the reason for a wait. */
-export const describeError = (error: Failure): string =>
-  isWaiting(error) ? error.message : `${error.name}: ${error.message}`;
+export const describeError = (error: Failure): string => (isWaiting(error) ? shownMessage(error) : shownError(error));

@@ -5,7 +5,13 @@ import type { HistoryTable } from '../adapters/history/history-table.ts';
 import { cutText } from '../core/encoding/cut-text.ts';
 import { OncehookError } from '../core/errors.ts';
 import { applyChange, type HistoryChange } from '../core/history/history-change.ts';
-import { type HistoryDays, type HistoryRecord, hasExpired, newRecord } from '../core/history/history-record.ts';
+import {
+  type HistoryDays,
+  type HistoryRecord,
+  hasExpired,
+  MAX_RECORD_TYPE_CHARACTERS,
+  newRecord,
+} from '../core/history/history-record.ts';
 import { EMPTY_ALL_SLOTS, type SlotWrites, slotWrites } from '../core/history/route-response.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { BodyStore } from '../core/ports.ts';
@@ -39,9 +45,6 @@ export const MAX_ITEM_BODY_BYTES = 16 * 1024;
  * they have reread it.
  */
 const MAX_ROUNDS = 4;
-
-/** Event types are truncated to this length, because the sender controls them. */
-const MAX_TYPE_CHARACTERS = 200;
 
 type StoredBodyFields = Pick<HistoryRecord, 'bodyHash' | 'bodyId'> & Pick<StoredPayload, 'gzipped'>;
 
@@ -121,7 +124,7 @@ function canSkipRead(change: HistoryChange): boolean {
 
 async function firstRecord(deps: WriteChangeDeps, key: string, change: HistoryChange): Promise<HistoryRecord> {
   const { state, envelope } = change;
-  const cut = (type: string): string => cutText(type, MAX_TYPE_CHARACTERS);
+  const cut = (type: string): string => cutText(type, MAX_RECORD_TYPE_CHARACTERS);
   const [type, ...baseTypes] = envelope.types;
   const record = newRecord(key, { ...envelope, types: [cut(type), ...baseTypes.map(cut)] }, deps.days);
   if (state === 'expired') return { ...record, state };

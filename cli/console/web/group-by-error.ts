@@ -1,4 +1,5 @@
 import type { EventRow } from '../../base/views.ts';
+import { shownError, shownMessage } from '../../records/shown-text.ts';
 import { PARK_REASONS } from './explanations.ts';
 
 export interface ErrorGroup<Row extends EventRow = EventRow> {
@@ -26,8 +27,8 @@ export function groupByError<Row extends EventRow>(events: readonly Row[]): read
   for (const event of events) {
     const { lastError: error, parkReason } = event;
     const reason = parkReason === null ? undefined : (PARK_REASONS[parkReason] ?? parkReason);
-    const title = error === null ? (reason ?? 'No error recorded') : `${error.name}: ${error.message}`;
-    const pattern = error === null ? title : `${error.name}: ${mask(error.message)}`;
+    const title = error === null ? (reason ?? 'No error recorded') : shownError(error);
+    const pattern = error === null ? title : `${error.name}: ${mask(shownMessage(error))}`;
     const id = JSON.stringify([pattern, error?.location, reason]);
     const group = groups.get(id) ?? { id, title, location: error?.location, reason, events: [], varies: false };
     group.events.push(event);

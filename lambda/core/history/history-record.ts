@@ -31,6 +31,9 @@ export interface OperatorNote {
   readonly reason: string;
 }
 
+/** Event types are truncated to this length, because the sender controls them. */
+export const MAX_RECORD_TYPE_CHARACTERS = 200;
+
 /** An event's history without its payload. */
 export interface HistoryRecord {
   /** `<source>#<event ID>`. */

@@ -69,11 +69,13 @@ export interface InboxRow extends RetryTimes, RowNotes {
 /** The error name of an event that is parked as `ambiguous-id`. */
 export const AMBIGUOUS_ID = 'AmbiguousId';
 
+export const MAX_ROW_TYPE_CHARACTERS = 100;
+
 /**
  * An event type or topic as a row stores it. The limit keeps a typical finished row under 1 KB. A lone surrogate, which
  * DynamoDB cannot store, becomes U+FFFD.
  */
-export const storedType = (type: string): string => cutText(type, 100).toWellFormed();
+export const storedType = (type: string): string => cutText(type, MAX_ROW_TYPE_CHARACTERS).toWellFormed();
 
 export const isFinished = (row: InboxRow): boolean => row.status === 'processed' || row.status === 'superseded';
 

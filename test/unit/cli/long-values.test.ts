@@ -61,3 +61,24 @@ it('doctor prints the command after a long pause reason, and keeps its JSON', as
   expect(await run('doctor', '--no-probes')).toMatch(/\(r{300}\)\. .*`npx oncehook resume --stack Oncehook-test`/);
   expect(await run('doctor', '--no-probes', '--json')).toMatch(/\(r{264}\. .* pause again, or oncehook resume\."/);
 });
+
+it.each([
+  ['events list', 200],
+  ['events show shop e1', 200],
+  ['inbox list', 100],
+  ['inbox show shop e1', 100],
+  ['dlq list', 300],
+])('%s marks a type and an error that were cut when they were stored, except in JSON', async (line, typeLength) => {
+  const fail: Handler = async ({ id }) => {
+    throw new Permanent('m'.repeat(id === 'e1' ? 301 : 298));
+  };
+  const stack = await aHistory({ sources: defineSources({ shop: { provider: hmac(SHOP), on: { '*': fail } } }) });
+  await stack.deliver('e1', 't'.repeat(300));
+  await stack.deliver('e2', 'u'.repeat(98));
+  const print = async (command: string) => (await stack.run(command)).printed.join('\n');
+
+  expect(await print(line)).toContain(` ${'m'.repeat(300)}…`);
+  expect(await print(line)).toMatch(new RegExp(`\\bt{${typeLength}}${typeLength < 300 ? '…' : '\\)'}`));
+  expect(await print(line.replace('e1', 'e2'))).toMatch(/u{98}(?!…).* m{298}(?![m…])/s);
+  expect(await print(`${line} --json`)).not.toContain('…');
+});

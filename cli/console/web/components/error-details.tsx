@@ -1,20 +1,19 @@
 import type { VNode } from 'preact';
 import type { Failure } from '../../../base/views.ts';
 import { isWaiting } from '../../../records/shown-status.ts';
+import { shownError, shownMessage } from '../../../records/shown-text.ts';
 import { visible } from '../format.ts';
 
 /** An error with its source line, causes and stack, or the reason for a wait. */
 export const ErrorDetails = (error: Failure): VNode =>
-  isWaiting(error) ? <p>{visible(error.message)}</p> : <FailureDetails {...error} />;
+  isWaiting(error) ? <p>{visible(shownMessage(error))}</p> : <FailureDetails {...error} />;
 
 const FailureDetails = ({ name, message, location, causes = [], stack = [] }: Failure): VNode => (
   <>
-    <pre class="error-text">{visible(`${name}: ${message}`)}</pre>
+    <pre class="error-text">{visible(shownError({ name, message }))}</pre>
     {location !== undefined && <code>at {visible(location)}</code>}
     {causes.length > 0 && (
-      <pre class="error-text">
-        {visible(causes.map((cause) => `Caused by ${cause.name}: ${cause.message}`).join('\n'))}
-      </pre>
+      <pre class="error-text">{visible(causes.map((cause) => `Caused by ${shownError(cause)}`).join('\n'))}</pre>
     )}
     {stack.length > 1 && (
       <details>

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import type { EventMessage, EventRow } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
+import { shownMessage, shownType } from '../../../records/shown-text.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
 import { Table } from './layout.tsx';
@@ -26,12 +27,12 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             </a>
             {event.repair !== undefined && <p class="muted">Repair {visible(event.repair.name)}</p>}
             {showsErrors && ['failed', 'parked'].includes(event.status) && (
-              <p class="muted">{visible(event.lastError?.message ?? '')}</p>
+              <p class="muted">{visible(shownMessage(event.lastError))}</p>
             )}
             <MessageLines messages={event.messages ?? []} />
           </td>
           <td>{(event.repair ?? event).source}</td>
-          <td>{visible(event.type)}</td>
+          <td>{visible(shownType(event))}</td>
           <td>{event.tags.length > 0 && <Tags tags={event.tags} />}</td>
           <td class="muted">
             <Time at={event.receivedAt} />

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import type { MessageQueue, ParkedMessage, ParkedMessages, Session } from '../../../base/views.ts';
+import { shownMessage } from '../../../records/shown-text.ts';
 import { NOUNS } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { groupByError } from '../group-by-error.ts';
@@ -85,7 +86,7 @@ const MessageTable = ({
             <a href={eventHref(row)}>
               <code>{visible(row.eventId)}</code>
             </a>
-            {showsErrors && <p class="muted">{visible(row.lastError?.message ?? '')}</p>}
+            {showsErrors && <p class="muted">{visible(shownMessage(row.lastError))}</p>}
           </td>
           <td>{visible(row.source)}</td>
           <td>{visible(row.type)}</td>

@@ -2,6 +2,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { EventDetails } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
+import { shownType } from '../../../records/shown-text.ts';
 import { type Action, ActionButtons, ActionDialog, ReadOnlyNotice } from '../components/actions.tsx';
 import { Code } from '../components/code.tsx';
 import { Effects } from '../components/effects.tsx';
@@ -37,7 +38,7 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
       <PageHeading
         title={
           <span class="row">
-            <span>{visible(data?.type ?? '') || 'Event'}</span>{' '}
+            <span>{visible(shownType(data ?? { type: '' })) || 'Event'}</span>{' '}
             {data !== undefined && <Status value={shownStatus(data)} />}
           </span>
         }
