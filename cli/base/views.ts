@@ -15,8 +15,10 @@ export interface Session {
   readonly canWrite: boolean;
   readonly operator: string;
   readonly refreshMs: number;
-  readonly sources: readonly { readonly name: string; readonly url: string }[];
+  readonly sources: readonly { readonly name: string; readonly url: string; readonly showSecret: string }[];
   readonly statuses: readonly string[];
+  /** Commands that hints suggest: the backfill, and the list of each dead-letter queue. They name this console's stack. */
+  readonly commands: Readonly<Record<'backfill' | 'events' | MessageQueue, string>>;
 }
 
 /** Chart periods. Each step is a resolution that CloudWatch still has at that age. */
@@ -247,6 +249,8 @@ export interface ActionResult {
 
 /** The oldest waiting events that match a search. */
 export interface WaitingEvents {
+  /** The commands that act on every matching event. */
+  readonly commands: Readonly<Record<'retry' | 'park', string>>;
   readonly events: readonly EventRow[];
   readonly isTruncated: boolean;
 }

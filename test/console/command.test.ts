@@ -57,6 +57,19 @@ it('the console on a deployed stack without history lists inbox events, and uses
   expect(await stop()).toBe(0);
 });
 
+it('suggests a command that reaches its own stack', async () => {
+  const { page } = await openStack('overview');
+  await page.route('**/api/traffic*', async (route) => {
+    const counts = { received: [0], duplicates: [0], failed: [0], rejected: [1], wrongSignature: [1] };
+    await route.fulfill({ json: { timesMs: [0], sources: [{ source: 'stripe', ...counts }] } });
+  });
+  await page.reload();
+
+  await expectText(page.locator('.notice.bad code')).toBe(
+    `npx oncehook secret show stripe --stack ${aws.stackName} --region ${aws.region}`,
+  );
+});
+
 it('names a missing permission, and explains how to renew expired credentials', async () => {
   const { page, operator } = await openStack('parked', { without: 'dynamodb:Query' });
   await expectText(page.getByRole('alert')).toContain('dynamodb:Query');

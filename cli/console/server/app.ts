@@ -5,6 +5,7 @@ import type { Clock } from '../../../lambda/core/ports.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import type { Monitoring } from '../../aws/monitoring.ts';
+import { suggest } from '../../base/suggest.ts';
 import {
   type ActionResult,
   BATCH_INDEX_HEADER,
@@ -110,8 +111,18 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
       hasDeliveries,
       hasHistory: history !== undefined,
       refreshMs: isLocal ? REFRESH_MS.local : REFRESH_MS.deployed,
-      sources: sourceNames.map((source) => ({ name: source, url: `${webhooksUrl}/${source}` })),
+      sources: sourceNames.map((source) => ({
+        name: source,
+        url: `${webhooksUrl}/${source}`,
+        showSecret: suggest('secret show', source),
+      })),
       statuses: EVENT_STATUSES,
+      commands: {
+        backfill: suggest('events backfill'),
+        events: suggest('dlq list'),
+        outbox: suggest('dlq list --queue outbox'),
+        deliveries: suggest('dlq list --queue deliveries'),
+      },
     });
   });
   app.get('/traffic', async (c) => {

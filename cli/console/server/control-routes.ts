@@ -1,13 +1,17 @@
 import { Hono } from 'hono';
 import { HTTPException } from 'hono/http-exception';
 import type { Clock } from '../../../lambda/core/ports.ts';
+import { toIso } from '../../../lambda/core/time.ts';
 import type { Deployment } from '../../aws/deployment.ts';
+import { shellWord } from '../../base/printable.ts';
+import { suggest } from '../../base/suggest.ts';
 import type { ActionResult, EventRow, PauseState, WaitingEvents } from '../../base/views.ts';
 import { createPark, createRetry, openControl, type WaitingAction } from '../../events/control-waiting.ts';
 import { obstacleOf, selectWaiting } from '../../events/select-waiting.ts';
 import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../pause/pause.ts';
 import { type EventServices, openEventServices } from '../../records/event-services.ts';
 import { splitKey, summaryOf } from '../../records/event-summary.ts';
+import type { EventFilter } from '../../records/search-history.ts';
 import { findEvent } from '../../records/show-event.ts';
 import { requireAuditInfo } from '../../toolkit/confirm.ts';
 import { createPace, DEFAULT_RATE } from '../../toolkit/pace.ts';
@@ -26,13 +30,18 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
     const { q, ...filter } = parse(SEARCH, c.req.query());
     if (q !== undefined)
       throw new HTTPException(400, { message: 'Select waiting events with filters, not with a search.' });
+    const options = asOptions(filter);
+    const commands = {
+      retry: suggest(`events retry ${options}`),
+      park: suggest(`events park ${options} --reason TEXT`),
+    };
     const events: EventRow[] = [];
     for await (const event of selectWaiting(await open('retry'), filter)) {
       if (obstacleOf(event) !== undefined) continue;
-      if (events.length === MAX_SELECTED) return c.json<WaitingEvents>({ events, isTruncated: true });
+      if (events.length === MAX_SELECTED) return c.json<WaitingEvents>({ events, commands, isTruncated: true });
       events.push(summaryOf(event));
     }
-    return c.json<WaitingEvents>({ events, isTruncated: false });
+    return c.json<WaitingEvents>({ events, commands, isTruncated: false });
   });
   app.post('/retry', async (c) => {
     const { keys } = await parseBody(RETRY, c.req);
@@ -57,6 +66,20 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   });
   app.post('/resume', async (c) => c.json({ wasPaused: await resumeWorker((await connect()).deployment, clock) }));
   return app;
+}
+
+/** The options with which a command selects the same waiting events. */
+function asOptions({ source, type, from, to }: EventFilter): string {
+  const values = {
+    source,
+    type,
+    from: from === undefined ? undefined : toIso(from),
+    to: to === undefined ? undefined : toIso(to),
+  };
+  const options = Object.entries(values).flatMap(([flag, value]) =>
+    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
+  );
+  return options.length === 0 ? '--all' : options.join(' ');
 }
 
 async function actOnEach(

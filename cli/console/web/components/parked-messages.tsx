@@ -44,7 +44,7 @@ export function ParkedMessageList({ session, queue, depth, onChoose }: Props): V
             {(isTruncated || depth > messages.length) && (
               <p class="notice warning">
                 The dead-letter queue holds about {depth}, and {messages.length} are listed. Select Refresh, or run{' '}
-                <code>oncehook dlq list --queue {queue}</code>.
+                <code>{session.commands[queue]}</code>.
               </p>
             )}
             {groupsOf(messages).map((group) => (

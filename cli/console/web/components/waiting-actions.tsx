@@ -59,13 +59,13 @@ export function AllWaitingButtons({
     setState({ isBusy: true });
     try {
       const response = await request(withQuery('api/waiting-events', filters), {});
-      const { events, isTruncated }: WaitingEvents = await response.json();
+      const { events, commands, isTruncated }: WaitingEvents = await response.json();
       if (events.length === 0) setState({ notice: 'No waiting events match.' });
       else if (!isTruncated) setState({ action: { kind, events } });
       else
         setState({
           action: { kind, events },
-          notice: `Only the oldest ${events.length} were selected. For all, run oncehook events ${kind}.`,
+          notice: `Only the oldest ${events.length} were selected. For all, run: ${commands[kind]}`,
         });
     } catch (error) {
       setState({ notice: messageOf(error) });

@@ -50,6 +50,12 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
         }
       >
         {data === undefined ? visible(eventId ?? '') : describeStatus(data)}
+        {data?.status === 'ignored' && (
+          <>
+            {' '}
+            <code>{session.commands.backfill}</code>
+          </>
+        )}
       </PageHeading>
       {isParked && !session.canWrite && <ReadOnlyNotice />}
       {!session.hasHistory && <HistoryOff />}

@@ -39,7 +39,11 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
       </PageHeading>
       {!session.isLocal && <Alarms />}
       {sources.map((each) => (
-        <WrongSecret key={each.source} {...each} />
+        <WrongSecret
+          key={each.source}
+          {...each}
+          command={session.sources.find(({ name }) => name === each.source)?.showSecret}
+        />
       ))}
       <Loaded resource={queues}>{(depths) => <ParkedNotice {...depths} />}</Loaded>
       <Waiting refreshMs={refreshMs} />
@@ -70,7 +74,12 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
  * Warns about wrong signatures since the source's last verified event. A rejected delivery leaves no event, so no other
  * view shows it.
  */
-function WrongSecret({ source, received, wrongSignature }: SourceTraffic): VNode | null {
+function WrongSecret({
+  source,
+  received,
+  wrongSignature,
+  command,
+}: SourceTraffic & { readonly command: string | undefined }): VNode | null {
   const count = sum(wrongSignature.slice(received.findLastIndex((each) => each > 0) + 1));
   if (count === 0) return null;
   return (
@@ -78,7 +87,7 @@ function WrongSecret({ source, received, wrongSignature }: SourceTraffic): VNode
       <strong>
         {source} rejected {plural(count, 'wrong signature')} and has verified nothing since.
       </strong>{' '}
-      Compare the provider's secret with <code>oncehook secret show {source}</code>.
+      Compare the provider's secret with <code>{command}</code>.
     </p>
   );
 }

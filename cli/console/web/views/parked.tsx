@@ -53,7 +53,7 @@ export function Parked({ session }: ViewProps): VNode {
                 {isTruncated
                   ? 'More events may be parked.'
                   : `The dead-letter queue holds ${plural(deadLetters, 'message')}, including duplicates or messages not listed here.`}{' '}
-                Run <code>oncehook dlq list</code> to see all of them.
+                Run <code>{session.commands.events}</code> to see all of them.
               </p>
             )}
             {events.length === 0 && queues.data !== undefined && deadLetters + messageQueues.length === 0 && (

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { recordInvocation, withInvocation } from '../../../../cli/base/invocation.ts';
 import { createApp } from '../../../../cli/console/server/app.ts';
 import { anOutage } from '../../history/an-outage.ts';
 
@@ -35,6 +36,20 @@ it('the console lists the waiting events, parks one and retries the other', asyn
   expect(waiting.body).toMatchObject({ events: [{ key: 'app#e1' }, { key: 'app#e2' }], isTruncated: false });
   expect(retried.body).toMatchObject([{ ok: false }, { ok: true }, { message: 'not found' }, { message: 'not found' }]);
   expect(await applied()).toEqual({ e2: 1 });
+});
+
+it("the console suggests commands that keep its stack and the page's filters", async () => {
+  const { call } = await aConsole();
+  const commandsOf = (query: string) =>
+    withInvocation(async () => {
+      recordInvocation({ stack: 'Shop' });
+      return Object((await call(`waiting-events?status=failed${query}`)).body).commands;
+    });
+
+  expect((await commandsOf('')).park).toBe('npx oncehook events park --all --reason TEXT --stack Shop');
+  expect((await commandsOf('&source=app&type=invoice.*&to=2026-12-01T07:44Z')).retry).toBe(
+    "npx oncehook events retry --source app --type 'invoice.*' --to 2026-12-01T07:44:59.999Z --stack Shop",
+  );
 });
 
 it('the console shows who paused processing and why until it is resumed, and how long attempts may still run', async () => {
