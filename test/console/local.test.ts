@@ -65,6 +65,7 @@ describe('with an applied, a failed and an ignored event of one customer', () =>
     await page.keyboard.type('/cus_7\n');
     await expectIds(page).toBe('evt_created evt_dispute evt_paid');
     await expectText(page.locator('tbody td > .badge')).toBe('ignored failed processed');
+    await expectMain(page).toContain('A search by tag misses events whose payload lacks that value');
     await audit(page, 'events');
 
     await search(page, ' evt_other ');
@@ -118,6 +119,63 @@ describe('with an applied, a failed and an ignored event of one customer', () =>
     await audit(page, 'deliveries');
     await click(page, 'evt_other');
     await expectMain(page).toContain('"credited": 4900');
+  });
+});
+
+describe('a list with a repair', () => {
+  const event = {
+    key: 'stripe#evt_1',
+    source: 'stripe',
+    eventId: 'evt_1PqZ8h2eZvKYlo2C4xTn7Rbd',
+    type: 'customer.subscription.pending_update_applied',
+    status: 'processed',
+    receivedAt: '2026-12-01T00:00:00.000Z',
+    tags: ['cus_NffrFeUfNV2Hib'],
+    release: '3f9a1c5e77b2',
+    messages: [{ id: 'm1', topic: 'receipt', status: 'consumed' }],
+  };
+  const repair = {
+    ...event,
+    key: 'repair',
+    repair: { name: 'tenfold', source: 'stripe' },
+    queuedAt: '2026-12-02T00:00:00.000Z',
+  };
+  const failed = {
+    ...event,
+    key: 'failed',
+    status: 'failed',
+    type: 'cut',
+    isTypeCut: true,
+    lastError: { name: 'Error', message: 'm'.repeat(300) },
+  };
+
+  async function openList(width: number): Promise<Page> {
+    const page = await open('tables');
+    await page.setViewportSize({ width, height: 720 });
+    await page.route('**/api/events*', (route) => route.fulfill({ json: { events: [event, repair, failed] } }));
+    await click(page, 'Events');
+    return page;
+  }
+
+  it("shows the repair's own time, each release and each cut, and breaks a type only between words", async () => {
+    const page = await openList(1360);
+
+    await expectText(page.locator('tbody tr').first()).toMatch(/Repair tenfold .* 3f9a1c5e77b2 Dec 2, 2026, 09:00:00$/);
+    await expectText(page.locator('tbody tr').last()).toMatch(/ m{300}… .* cut… /);
+    const linesOfEachWord = await page.evaluate(`[...document.querySelector('tbody td:nth-child(4)').childNodes]
+      .filter((node) => node.nodeType === Node.TEXT_NODE)
+      .map((node) => { const range = new Range(); range.selectNode(node); return range.getClientRects().length; })`);
+    expect(linesOfEachWord).toEqual([1, 1, 1, 1, 1]);
+  });
+
+  it("on a phone, puts a row's status before its messages, and opens the filters on request", async () => {
+    const page = await openList(390);
+    const topOf = async (selector: string) => (await page.locator(selector).first().boundingBox())?.y ?? Number.NaN;
+
+    expect(await topOf('tbody td > .badge')).toBeLessThan(await topOf('.message-line'));
+    expect(await page.getByLabel('Status').isVisible()).toBe(false);
+    await click(page, 'Filters');
+    await page.getByLabel('Status').selectOption('failed');
   });
 });
 

@@ -2,10 +2,11 @@ import type { VNode } from 'preact';
 import type { EventMessage, EventRow } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
 import { shownMessage, shownType } from '../../../records/shown-text.ts';
+import { newestFirst, shownTime } from '../../../records/shown-time.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
 import { Table } from './layout.tsx';
-import { Status, Tags, Time } from './values.tsx';
+import { Status, Tags, Time, Words } from './values.tsx';
 
 interface Props {
   readonly label: string;
@@ -15,8 +16,8 @@ interface Props {
 
 export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
   <div class="events">
-    <Table stacks label={label} columns={['Status', 'Event', 'Source', 'Type', 'Tags', 'Received']}>
-      {events.map((event) => (
+    <Table stacks label={label} columns={['Status', 'Event', 'Source', 'Type', 'Tags', 'Release', 'Time']}>
+      {newestFirst(events).map((event) => (
         <tr key={event.key}>
           <td>
             <Status value={shownStatus(event)} />
@@ -25,17 +26,24 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             <a href={eventHref(event)}>
               <code>{visible(event.eventId)}</code>
             </a>
-            {event.repair !== undefined && <p class="muted">Repair {visible(event.repair.name)}</p>}
+            {event.repair !== undefined && (
+              <p class="repair-line muted">
+                <span class="badge info">Repair</span> {visible(event.repair.name)}
+              </p>
+            )}
             {showsErrors && ['failed', 'parked'].includes(event.status) && (
               <p class="muted">{visible(shownMessage(event.lastError))}</p>
             )}
             <MessageLines messages={event.messages ?? []} />
           </td>
           <td>{(event.repair ?? event).source}</td>
-          <td>{visible(shownType(event))}</td>
+          <td>
+            <Words text={shownType(event)} />
+          </td>
           <td>{event.tags.length > 0 && <Tags tags={event.tags} />}</td>
+          <td class="muted">{event.release !== undefined && <code>{visible(event.release)}</code>}</td>
           <td class="muted">
-            <Time at={event.receivedAt} />
+            <Time at={shownTime(event)} />
           </td>
         </tr>
       ))}

@@ -11,7 +11,7 @@ import { type Action, ActionButtons } from './actions.tsx';
 import { Table } from './layout.tsx';
 import { ParkedGroup } from './parked-group.tsx';
 import { Loaded } from './states.tsx';
-import { Status, Time } from './values.tsx';
+import { Status, Time, Words } from './values.tsx';
 
 interface Props {
   readonly session: Session;
@@ -89,7 +89,9 @@ const MessageTable = ({
             {showsErrors && <p class="muted">{visible(shownMessage(row.lastError))}</p>}
           </td>
           <td>{visible(row.source)}</td>
-          <td>{visible(row.type)}</td>
+          <td>
+            <Words text={row.type} />
+          </td>
           <td class="muted">
             <Time at={row.receivedAt} />
           </td>

@@ -24,6 +24,15 @@ export const Time = ({ at }: { readonly at: string }): VNode => (
   </time>
 );
 
+/** An event type or a topic, which wraps after its separators instead of within a word. */
+export const Words = ({ text }: { readonly text: string }): VNode => (
+  <>
+    {visible(text)
+      .split(/(?<=[._/:])/)
+      .flatMap((word, n) => (n === 0 ? word : [<wbr />, word]))}
+  </>
+);
+
 export const Tags = ({ tags }: { readonly tags: readonly string[] }): VNode => (
   <span class="tags">
     {tags.map((tag) => (

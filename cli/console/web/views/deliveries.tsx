@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import type { EmulatorState } from '../../../base/views.ts';
 import { Card, PageHeading, Table } from '../components/layout.tsx';
 import { Empty, Loaded } from '../components/states.tsx';
-import { Figure, Status, Time } from '../components/values.tsx';
+import { Figure, Status, Time, Words } from '../components/values.tsx';
 import { visible } from '../format.ts';
 import { eventHref, href, type ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
@@ -45,7 +45,9 @@ export function Deliveries({ session }: ViewProps): VNode {
                         <p class="muted">{visible(reason)}</p>
                       </td>
                       <td>{visible(source)}</td>
-                      <td>{visible(type)}</td>
+                      <td>
+                        <Words text={type} />
+                      </td>
                       <td class="muted">{durationMs !== undefined && `${durationMs}\u00a0ms`}</td>
                       <td class="muted">
                         <Time at={at} />

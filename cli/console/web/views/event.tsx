@@ -11,7 +11,7 @@ import { Obstacle, Repairs } from '../components/outcome.tsx';
 import { Payload } from '../components/payload.tsx';
 import { HistoryOff, Loaded } from '../components/states.tsx';
 import { Timeline } from '../components/timeline.tsx';
-import { CopyButton, Status, Tags, Time } from '../components/values.tsx';
+import { CopyButton, Status, Tags, Time, Words } from '../components/values.tsx';
 import { WaitingButtons } from '../components/waiting-actions.tsx';
 import { describeStatus } from '../describe-status.ts';
 import { visible } from '../format.ts';
@@ -38,7 +38,9 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
       <PageHeading
         title={
           <span class="row">
-            <span>{visible(shownType(data ?? { type: '' })) || 'Event'}</span>{' '}
+            <span>
+              <Words text={shownType(data ?? { type: '' }) || 'Event'} />
+            </span>{' '}
             {data !== undefined && <Status value={shownStatus(data)} />}
           </span>
         }
@@ -189,6 +191,11 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
         <Fact name="Received">
           <Time at={event.receivedAt} />
         </Fact>
+        {event.queuedAt !== undefined && (
+          <Fact name="Repair queued">
+            <Time at={event.queuedAt} />
+          </Fact>
+        )}
         {appliedAt !== undefined && (
           <Fact name="SQL committed">
             <Time at={appliedAt} />

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { EventPage } from '../../../base/views.ts';
+import { TAG_CAVEAT } from '../../../records/tag-caveat.ts';
 import { EventTable } from '../components/event-table.tsx';
 import { Filters } from '../components/filters.tsx';
 import { PageHeading } from '../components/layout.tsx';
@@ -18,6 +19,7 @@ export function Events({ session, query }: ViewProps): VNode {
   // Without history, each refresh is a billed scan of the inbox.
   const [isLive, setLive] = useState(session.isLocal || session.hasHistory);
   const page = useResource<EventPage>(withQuery('api/events', query), isLive ? session.refreshMs : undefined);
+  const [showsFilters, setShowsFilters] = useState(Object.keys(filters).some((name) => name !== 'q'));
   // A cursor leads only to the next page, so remember each page's predecessor in order to page backward.
   const previous = useRef(new Map<string | undefined, string | undefined>()).current;
 
@@ -32,6 +34,14 @@ export function Events({ session, query }: ViewProps): VNode {
         <AllWaitingButtons session={session} filters={filters} onDone={page.reload} />
       )}
       {isFiltered && <a href={href('events')}>Clear filters</a>}
+      <button
+        type="button"
+        class="narrow-only"
+        aria-expanded={showsFilters}
+        onClick={() => setShowsFilters(!showsFilters)}
+      >
+        Filters
+      </button>
       <button type="button" class="live" aria-pressed={isLive} onClick={() => setLive(!isLive)}>
         Live updates
       </button>
@@ -48,11 +58,14 @@ export function Events({ session, query }: ViewProps): VNode {
         ) : (
           <>
             Results for <code>{visible(q)}</code>
+            {session.hasHistory && `. ${TAG_CAVEAT}`}
           </>
         )}
       </PageHeading>
       {!session.hasHistory && <HistoryOff />}
-      <Filters session={session} query={query} />
+      <div class={showsFilters ? undefined : 'wide-only'}>
+        <Filters session={session} query={query} />
+      </div>
       <div class="card">
         <Loaded resource={page}>
           {({ events, cursor: next }) => {
