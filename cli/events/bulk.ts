@@ -140,6 +140,9 @@ export async function actOnEvents<Event extends KnownEvent>(
   { json, rate }: BulkOptions,
   context: Context,
 ): Promise<{ readonly code: ExitCode; readonly done: number }> {
+  const { terminal } = context;
+  // On a screen, a line for every event would bury the preview and the skipped events.
+  const maxListed = terminal.isOutputTerminal === true && json !== true ? PREVIEWED : Number.POSITIVE_INFINITY;
   let done = 0;
   let hasSkipped = false;
   let isExhausted = false;
@@ -157,7 +160,9 @@ export async function actOnEvents<Event extends KnownEvent>(
       if (acted === undefined) continue;
       const { key, ok, message } = acted;
       const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
-      context.terminal.print(json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
+      if (!ok || done < maxListed)
+        terminal.print(json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
+      else if (done === maxListed) terminal.note('From here on, only skipped events are listed.');
       if (ok) {
         done += 1;
         run.advance(total);
@@ -165,6 +170,6 @@ export async function actOnEvents<Event extends KnownEvent>(
     }
     return isExhausted ? 'finished' : 'interrupted';
   });
-  if (result === 'interrupted' && ifInterrupted !== undefined) context.terminal.note(ifInterrupted);
+  if (result === 'interrupted' && ifInterrupted !== undefined) terminal.note(ifInterrupted);
   return { code: result === 'finished' && !hasSkipped ? EXIT.done : EXIT.unexpected, done };
 }

@@ -91,3 +91,21 @@ it('events retry queues nothing more after a Ctrl-C that arrives while it waits 
     '1 event queued.',
   ]);
 });
+
+it.each([
+  [true, [], 20],
+  [true, ['--json'], 21],
+  [false, [], 21],
+])(
+  'with output to a terminal %s and the flags %j, prints a line for %i of 21 events',
+  async (isOutputTerminal, flags, count) => {
+    const h = await withIgnored(21);
+    const operator = h.operate();
+    Object.assign(operator.context.terminal, { isOutputTerminal });
+
+    await operator.run('events', 'backfill', '--yes', ...flags);
+
+    expect([operator.printed.length, operator.noted.at(-1)]).toEqual([count, '21 events queued.']);
+    expect(operator.noted.includes('From here on, only skipped events are listed.')).toBe(count === 20);
+  },
+);
