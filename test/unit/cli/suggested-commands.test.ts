@@ -127,7 +127,7 @@ it('with --json, keeps the wording of a result, and adds the target on standard 
 it('builds every command that needs a target with suggest()', () => {
   const exempt = /^\s*(\/?\*|\/\/).*| {2}npx oncehook|ifJson\(\s*'.*?'/gm;
   const literal = /oncehook (console|dlq|doctor|events|inbox|outbox|pause|reconcile|resume|secret|sequence|stats)\b.*/g;
-  const files = globSync('cli/**/*.ts').filter((file) => !/^cli\/(init|console\/web)\//.test(file));
+  const files = globSync('cli/**/*.{ts,tsx}').filter((file) => !file.startsWith('cli/init/'));
 
   const found = files.flatMap((file) =>
     (readFileSync(file, 'utf8').replaceAll(exempt, '').match(literal) ?? []).map((text) => `${file}: ${text}`),
