@@ -14,7 +14,7 @@ export function buildFunctions(
   options: BuildOptions = {},
 ): Promise<Built> {
   const { minify, sourceMap = true } = job.bundling;
-  const { targetKinds = [] } = job;
+  const targetKinds = Object.values(job.targetKinds ?? {});
   return runEsbuild(esbuild, job.entry, job.bundling, {
     entryPoints: names.map((name) => join(job.runtime, `${name}.mjs`)),
     // Nothing is written to `outdir`. It makes source paths relative to the app, so asset hashes do not depend on the

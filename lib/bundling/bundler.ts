@@ -4,10 +4,11 @@ import { cpSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { buildFunctions } from './build-functions.ts';
 import { frameworkWarnings } from './framework-warnings.ts';
-import { FUNCTIONS, type FunctionName } from './functions.ts';
+import { FUNCTIONS, type FunctionName, targetNamesOf } from './functions.ts';
 import { installModules, pinModules } from './install-modules.ts';
 import type { BundledFunctions, BundleJob } from './job.ts';
 import { probeEntry } from './probe-entry.ts';
@@ -25,7 +26,7 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
   if (declarations.sources.some((source) => source.reconcileEveryHours !== undefined)) withUserCode.push('reconcile');
   const withoutUserCode: FunctionName[] = ['dispatch', 'sweep', 'deliver'];
   const [application, internal] = await Promise.all([
-    buildFunctions(esbuild, job, withUserCode, { mainFields }),
+    buildApplication(esbuild, job, withUserCode, declarations, mainFields),
     buildFunctions(esbuild, { ...job, bundling: { minify: true, sourceMap: false } }, withoutUserCode),
   ]);
   const modules = job.target === 'host' ? undefined : installModules(pinned, job.target, dirname(entry));
@@ -45,6 +46,35 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
     ...(warning !== undefined && { 'load-check': warning }),
   };
   return { bundles: job.outdir, declarations, codeHash: hashCode(application, pinned), entry, inputs, warnings };
+}
+
+/** Builds the functions that run the user's code. Those that need the same clients for `publish` share a build. */
+async function buildApplication(
+  esbuild: Esbuild,
+  job: BundleJob,
+  names: readonly FunctionName[],
+  declarations: EntryDescription,
+  mainFields: string[],
+): Promise<Built> {
+  const groups = new Map<string, { readonly job: BundleJob; readonly names: readonly FunctionName[] }>();
+  for (const name of names) {
+    const own = Object.entries(job.targetKinds ?? {}).filter(([target]) =>
+      targetNamesOf(name, declarations).includes(target),
+    );
+    const key = [...new Set(own.map(([, kind]) => kind))].sort().join();
+    groups.set(key, {
+      job: { ...job, targetKinds: Object.fromEntries(own) },
+      names: [...(groups.get(key)?.names ?? []), name],
+    });
+  }
+  const builds = await Promise.all(
+    [...groups.values()].map((group) => buildFunctions(esbuild, group.job, group.names, { mainFields })),
+  );
+  const merged = (part: 'inputs' | 'outputs') => Object.assign({}, ...builds.map(({ metafile }) => metafile[part]));
+  return {
+    outputFiles: builds.flatMap(({ outputFiles }) => outputFiles),
+    metafile: { inputs: merged('inputs'), outputs: merged('outputs') },
+  };
 }
 
 /** @param pinned The versions of the packages that are installed beside the bundles. */

@@ -1,7 +1,20 @@
+import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
+
 /** The Lambda functions. Each has an entry module in `lambda/entry/`. */
 export const FUNCTIONS = ['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const;
 
 export type FunctionName = (typeof FUNCTIONS)[number];
+
+/** The names of the targets that a function can publish to. The receive function runs no rule of a queued source. */
+export function targetNamesOf(
+  name: FunctionName,
+  { sources, consumerPublishesTo = [] }: EntryDescription,
+): readonly string[] {
+  if (name === 'consume') return consumerPublishesTo;
+  return sources.flatMap(({ publishesTo = [], isQueued }) =>
+    name === 'work' || (name === 'receive' && isQueued !== true) ? publishesTo : [],
+  );
+}
 
 /** The `handler` export of `index.mjs` in a function's folder. */
 export const HANDLER = 'index.handler';

@@ -16,8 +16,8 @@ export interface BundleJob {
   readonly layers: readonly (string | null)[];
   /** Leaves event history's code out of the functions. */
   readonly omitHistory?: boolean | undefined;
-  /** The kinds of target that `publish` can reach. The clients of the other kinds are left out of the functions. */
-  readonly targetKinds?: readonly ('bus' | 'queue')[] | undefined;
+  /** The kind of each target of `publish`, by name. A function contains only the clients of its own targets. */
+  readonly targetKinds?: Readonly<Record<string, 'bus' | 'queue'>> | undefined;
   /**
    * Lambda's CPU architecture as npm names it, or `host` for functions that run on this machine and are never deployed.
    */

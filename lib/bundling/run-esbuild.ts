@@ -9,7 +9,7 @@ import type { BundlingOptions } from './options.ts';
 import { packageAt, packageOf } from './packages.ts';
 
 export type Esbuild = typeof import('esbuild');
-export type Built = BuildResult<{ metafile: true; write: false }>;
+export type Built = Pick<BuildResult<{ metafile: true; write: false }>, 'outputFiles' | 'metafile'>;
 
 /** Returns the absolute path of the entry module. @throws UserError if it does not exist. */
 export function findEntry(entry: string): string {

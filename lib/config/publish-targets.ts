@@ -4,7 +4,7 @@ import { Construct } from 'constructs';
 import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
 import { isTargetName } from '../../lambda/authoring/publishing.ts';
 import type { TargetsConfig } from '../../lambda/environment.ts';
-import type { FunctionName } from '../bundling/functions.ts';
+import { FUNCTIONS, type FunctionName, targetNamesOf } from '../bundling/functions.ts';
 
 /** A bus or queue that `publish` sends to, with its key in the `targets` prop. */
 export type Target = { readonly name: string; readonly arn: string } & (
@@ -19,21 +19,13 @@ export const readTargets = (targets: unknown): readonly Target[] =>
     return isQueue(resource) ? [{ name, kind: 'queue', arn: resource.queueArn, resource }] : [];
   });
 
-/** The targets of each function that publishes. */
+/** The targets that each function publishes to. */
 export type TargetsByFunction = Readonly<Partial<Record<FunctionName, readonly Target[]>>>;
 
-/** Gives each function the targets of the rules that it can run. The receive function runs none of a queued source. */
-export function assignTargets(
-  { sources, consumerPublishesTo = [] }: EntryDescription,
-  targets: readonly Target[],
-): TargetsByFunction {
-  const named = (names: readonly string[]) => targets.filter(({ name }) => names.includes(name));
-  return {
-    receive: named(sources.flatMap(({ publishesTo = [], isQueued }) => (isQueued === true ? [] : publishesTo))),
-    work: named(sources.flatMap(({ publishesTo = [] }) => publishesTo)),
-    consume: named(consumerPublishesTo),
-  };
-}
+export const assignTargets = (declarations: EntryDescription, targets: readonly Target[]): TargetsByFunction =>
+  Object.fromEntries(
+    FUNCTIONS.map((each) => [each, targets.filter(({ name }) => targetNamesOf(each, declarations).includes(name))]),
+  );
 
 /** The targets that any function publishes to. The others get no permission, output or check. */
 export const usedTargets = (targets: TargetsByFunction): readonly Target[] => [

@@ -4,7 +4,7 @@ import type { Metafile } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { bundleFunctions } from '../../lib/bundling/bundle.ts';
 import { findEsbuild } from '../../lib/bundling/find-esbuild.ts';
-import type { BundledFunctions } from '../../lib/bundling/job.ts';
+import type { BundledFunctions, BundleJob } from '../../lib/bundling/job.ts';
 import { buildRuntime } from '../../scripts/build-runtime.ts';
 import { aFolder } from './a-folder.ts';
 
@@ -33,13 +33,22 @@ interface Bundled extends BundledFunctions {
 }
 
 /** Bundles an `entry` with these files beside it. */
-function bundleEntry(entry: string, others: Readonly<Record<string, string>> = {}): Bundled {
+function bundleEntry(
+  entry: string,
+  others: Readonly<Record<string, string>> = {},
+  targetKinds?: BundleJob['targetKinds'],
+): Bundled {
   const folder = aFolder();
   for (const [name, text] of Object.entries({ ...others, 'webhooks.ts': entry })) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  const bundled = bundleFunctions({ entry: join(folder, 'webhooks.ts'), runtime, outdir: join(folder, 'functions') });
+  const bundled = bundleFunctions({
+    entry: join(folder, 'webhooks.ts'),
+    runtime,
+    outdir: join(folder, 'functions'),
+    targetKinds,
+  });
   return { ...bundled, bundle: (name) => readFileSync(join(bundled.bundles, name, 'index.mjs'), 'utf8') };
 }
 
@@ -119,6 +128,25 @@ describe('the bundled functions', () => {
     expect(plain.bundle('receive')).not.toMatch(/[} ]from ?"(?!\.)/);
   });
 
+  it('include the code of publish and each client only where they are needed', () => {
+    const entry = `import { defineSources, github, onceConsumer, publish } from 'oncehook';
+export const sources = defineSources({ repo: { provider: github(), on: { push: publish('audit') } } });
+export const consumer = onceConsumer({ pushed: publish('orders') });`;
+    const marks = { publish: 'PublishFailed', queues: 'InvalidParameterValueException', buses: 'AWSEvents' };
+    const partsOf = (code: string) =>
+      Object.entries(marks).flatMap(([part, mark]) => (code.includes(mark) ? part : []));
+
+    const { bundle } = bundleEntry(entry, {}, { audit: 'queue', orders: 'bus' });
+
+    expect(['receive', 'work'].flatMap((name) => partsOf(plain.bundle(name)))).toEqual([]);
+    // The receive function only queues GitHub's events.
+    expect(['receive', 'work', 'consume'].map((name) => partsOf(bundle(name)))).toEqual([
+      ['publish'],
+      ['publish', 'queues'],
+      ['publish', 'queues', 'buses'],
+    ]);
+  });
+
   it('include the Secrets Manager client only if a handler calls secret()', () => {
     const asking = SOURCES.replace('async () => {}', "async () => void (await secret('mail'))").replace(
       '{ d',
@@ -141,25 +169,6 @@ describe('the receive function', () => {
     const presets = [...bundle.matchAll(/name:"([a-z0-9-]+)",scheme/g)].map(([, name]) => name);
     expect(presets.toSorted()).toEqual(['github', 'standard-webhooks', 'stripe']);
   });
-
-  it.each([
-    [undefined, []],
-    [['queue'], ['InvalidParameterValueException']],
-    [['bus'], ['InvalidParameterValueException', 'AWSEvents']],
-  ] as const)(
-    'with the target kinds %j contains only their clients, and no unused publish',
-    (targetKinds, expected) => {
-      const entry = resolve(import.meta.dirname, '../support/three-sources.ts');
-
-      const { bundles } =
-        targetKinds === undefined ? plain : bundleFunctions({ entry, runtime, outdir: aFolder(), targetKinds });
-
-      const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
-      expect(
-        ['InvalidParameterValueException', 'AWSEvents', 'PublishFailed'].filter((mark) => bundle.includes(mark)),
-      ).toEqual(expected);
-    },
-  );
 
   it('contains no credential chain, S3 client or CLI code', () => {
     const files = filesBehind('receive.mjs');
