@@ -76,6 +76,7 @@ export type ServiceName =
   | 'cloudformation'
   | 'cloudwatch'
   | 'dynamodb'
+  | 'events'
   | 'lambda'
   | 's3'
   | 'secretsmanager'
@@ -86,6 +87,7 @@ const TITLES: Readonly<Record<ServiceName, string>> = {
   cloudformation: 'CloudFormation',
   cloudwatch: 'CloudWatch',
   dynamodb: 'DynamoDB',
+  events: 'EventBridge',
   lambda: 'Lambda',
   s3: 'S3',
   secretsmanager: 'Secrets Manager',

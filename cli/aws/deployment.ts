@@ -19,7 +19,7 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  */
 export async function openDeployment(target: DeploymentTarget) {
   const isLocal = target.kind === 'local';
-  const { resources, sourceNames, accountId, createdAt, updatedAt, readSources, readFunctionNames } =
+  const { resources, sourceNames, accountId, createdAt, updatedAt, targets, readSources, readFunctionNames } =
     await discover(target);
 
   const dynamodb = once(async () => {
@@ -106,6 +106,12 @@ export async function openDeployment(target: DeploymentTarget) {
       );
     }),
     inspection,
+    /** Describes the targets of `publish`. `undefined` if there are none. */
+    async targets() {
+      if (Object.keys(targets).length === 0) return undefined;
+      const { createTargetInspection } = await import('./target-inspection.ts');
+      return createTargetInspection(target, targets);
+    },
     /** The worker's `release`. `undefined` if an earlier version of Oncehook deployed it. */
     release: async (): Promise<string | undefined> =>
       (await (await inspection()).workEnvironment())?.[RELEASE_VARIABLE],

@@ -1,5 +1,6 @@
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { decodeSource, snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
+import { TARGETS_OUTPUT, type TargetsOutput } from '../../lambda/contract.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
@@ -11,6 +12,8 @@ interface Discovered {
   readonly accountId?: string | undefined;
   readonly createdAt: EpochMs | undefined;
   readonly updatedAt?: EpochMs | undefined;
+  /** The targets of `publish`. The emulator reports none, because it replaces them with stand-ins. */
+  readonly targets: TargetsOutput;
   readSources(): Promise<Sources | undefined>;
   /** The stack output `FunctionNames`, which the earliest releases lack. */
   readFunctionNames(): Promise<string | undefined>;
@@ -24,6 +27,7 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
       resources: resourcesOfLocal(state),
       sourceNames: Object.keys(state.secrets).filter((name) => !name.includes(':')),
       createdAt: undefined,
+      targets: {},
       readSources: async () => decodeSources(valueAt(state, ['sourceSnapshots'])),
       async readFunctionNames() {
         const stack = valueAt(state, ['stackName']);
@@ -46,6 +50,7 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
     accountId,
     createdAt,
     updatedAt,
+    targets: JSON.parse(outputs[`${receiver}${TARGETS_OUTPUT}`] ?? '{}'),
     readSources: async () => decodeSources(valueAt(await readMetadata(), [snapshotsKey(receiver)])),
     readFunctionNames: async () => outputs[`${receiver}FunctionNames`],
   };

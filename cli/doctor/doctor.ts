@@ -13,6 +13,7 @@ import { checkHistoryCleanup } from './history-cleanup-check.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
 import { checkSignatures } from './signature-check.ts';
+import { checkTargets } from './target-check.ts';
 import { checkBodyMismatches, checkConcurrency, checkEventWarnings, checkHops } from './traffic-checks.ts';
 import { checkWaiting } from './waiting-check.ts';
 
@@ -51,6 +52,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   );
   yield await runCheck('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
+  yield await checkTargets(deployment);
   const since = once(() => recentStart(deployment, clock.now()));
   yield await runCheck(
     'wrong signatures',

@@ -25,7 +25,7 @@ import { createSqsClient } from '../adapters/sqs/client.ts';
 import { SEQUENCES } from '../contract.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { SELF_TEST_SOURCE } from '../core/self-test.ts';
-import { readHistoryConfig, readKnown } from '../environment.ts';
+import { readHistoryConfig, readKnown, readTargetsConfig } from '../environment.ts';
 import type { Host } from './host.ts';
 
 interface Probe {
@@ -51,17 +51,29 @@ export async function checkPermissions(
   host: Host,
   tables: TableActions,
 ): Promise<{ readonly probes: number; readonly problems: readonly string[] }> {
-  const probes = probesOf(host, tables);
-  const results = await Promise.all(
-    probes.map(({ name, send }) =>
+  const results = await Promise.all([
+    ...probesOf(host, tables).map(({ name, send }) =>
       send().then(
         () => [],
         (error) => (AUTHORIZED.test(describeError(error)) ? [] : [`${name} failed: ${describeError(error)}`]),
       ),
     ),
-  );
-  return { probes: probes.length, problems: results.flat() };
+    ...checkBuses(host),
+  ]);
+  return { probes: results.length, problems: results.flat() };
 }
+
+/**
+ * Describes each bus with the function's own client, so that this module does not bundle EventBridge's. `PutEvents` has no
+ * probe, because only an entry names the bus on which it is authorized.
+ */
+const checkBuses = (host: Host): readonly Promise<readonly string[]>[] =>
+  Object.entries(readTargetsConfig(process.env))
+    .filter(([, target]) => 'bus' in target)
+    .map(async ([name]) => {
+      const problem = 'parts' in host ? await host.parts.targets?.checkBus(name) : undefined;
+      return problem === undefined ? [] : [`target ${name}: ${problem}`];
+    });
 
 const READ_WRITE = ['GetItem', 'PutItem', 'UpdateItem'];
 const SEND = ['SendMessage'];
@@ -82,6 +94,9 @@ function probesOf(host: Host, actionsOf: TableActions): readonly Probe[] {
     ),
     ...[config.eventsQueueUrl, config.eventsDlqUrl, config.outboxDlqUrl, history?.queueUrl].flatMap((url) =>
       onQueue(url, SEND),
+    ),
+    ...Object.values(readTargetsConfig(process.env)).flatMap((target) =>
+      'queue' in target ? onQueue(target.queue, SEND) : [],
     ),
     ...[config.signingSecretId, ...Object.values(config.secrets ?? {})].flatMap(onSecret),
   ];

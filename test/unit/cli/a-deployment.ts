@@ -80,6 +80,7 @@ export async function anOperatorOfADeployment({
       readSeries: async (queries, source) => queries.map(({ name }) => series.get(`${source} ${name}`) ?? []),
     }),
     inspection: async () => inspection,
+    targets: async () => undefined,
     release: async () => (await inspection.workEnvironment())?.['ONCEHOOK_RELEASE'],
     worker: async () =>
       createOperatorWorker(mapping.lambda, 'https://sqs.example.test/1/events', {

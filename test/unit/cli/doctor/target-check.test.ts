@@ -1,0 +1,69 @@
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import type { Account } from '../../../../cli/aws/deployment-target.ts';
+import { createTargetInspection } from '../../../../cli/aws/target-inspection.ts';
+import type { TargetsOutput } from '../../../../lambda/contract.ts';
+import { closeServer, LOOPBACK, listenOnLoopback } from '../../../../packages/local/http/loopback-server.ts';
+import { anOperatorOfADeployment } from '../a-deployment.ts';
+
+const BUS = 'arn:aws:events:eu-central-1:111122223333:event-bus/orders';
+const KEY = 'arn:aws:kms:eu-central-1:111122223333:key/1';
+const QUEUE = `http://${LOOPBACK}/111122223333/audit`;
+
+/** Runs `doctor` with one target, against a server that gives `body` in response to every request. */
+async function doctor(target: TargetsOutput[string], body: Readonly<Record<string, unknown>>) {
+  const requests: unknown[] = [];
+  const server = createServer(async (request, response) => {
+    requests.push([request.headers['x-amz-target'], await json(request)]);
+    response.writeHead('__type' in body ? 400 : 200).end(JSON.stringify(body));
+  });
+  const endpoint = `http://${LOOPBACK}:${await listenOnLoopback(server, 0)}`;
+  onTestFinished(() => closeServer(server));
+  const config = { endpoint, region: 'eu-central-1', credentials: { accessKeyId: 'test', secretAccessKey: 'test' } };
+  const session = { region: config.region, profile: undefined, clientConfig: () => config };
+  const account: Account = { kind: 'region', region: config.region, session };
+  const { deployment, operate } = await anOperatorOfADeployment();
+  const targets = async () => createTargetInspection(account, { orders: target });
+  const operator = operate({ openDeployment: async () => ({ ...deployment, targets }) });
+
+  const code = await operator.run('doctor', '--no-probes');
+
+  return { code, requests, line: operator.printed.find((line) => line.includes('target orders')) };
+}
+
+it('reports that a bus exists, and sends it no event', async () => {
+  expect(await doctor({ bus: BUS }, { Name: 'orders' })).toEqual({
+    code: 0,
+    requests: [['AWSEvents.DescribeEventBus', { Name: BUS }]],
+    line: `ok    target orders: the bus ${BUS} exists; nothing was sent to it`,
+  });
+});
+
+it.each([
+  [{ bus: BUS }, 'ResourceNotFoundException'],
+  [{ queue: QUEUE }, 'com.amazonaws.sqs#QueueDoesNotExist'],
+])('fails if %j is missing', async (target, __type) => {
+  expect(await doctor(target, { __type })).toMatchObject({
+    code: 1,
+    line: expect.stringMatching(/^fail .* not found/),
+  });
+});
+
+it.each([{ bus: BUS }, { queue: QUEUE }])('names the policy if it may not describe %j, and passes', async (target) => {
+  expect(await doctor(target, { __type: 'AccessDeniedException' })).toMatchObject({
+    code: 0,
+    line: expect.stringMatching(/^warn +target orders: not checked\. Access denied: .* TargetsPolicyArn\.$/),
+  });
+});
+
+it.each([
+  ['warn', { queue: QUEUE }, KEY],
+  ['ok', { queue: QUEUE, hasKey: true }, KEY],
+  ['ok', { queue: QUEUE }, 'alias/aws/sqs'],
+  ['ok', { queue: QUEUE }, undefined],
+] as const)('gives %s for %j with the key %s', async (verdict, target, KmsMasterKeyId) => {
+  const { line } = await doctor(target, { Attributes: { KmsMasterKeyId } });
+
+  expect(line).toMatch(verdict === 'ok' ? /^ok .* exists/ : /^warn .*key\/1, .* keyArn/);
+});
