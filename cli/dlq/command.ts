@@ -11,7 +11,9 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
   const dlq = program
     .command('dlq')
     .summary('list, redrive and discard parked events and dead-lettered messages')
-    .description('Works with a dead-letter queue (DLQ). With history, it includes parked events that SQS has deleted.')
+    .description(
+      'Works with a dead-letter queue (DLQ). With history, it includes parked events that SQS has deleted. The outbox DLQ includes held messages, which `events park --messages` has parked and which are still in their queue.',
+    )
     .addHelpText('after', HELP);
 
   const verb = (name: string, summary: string, json = 'print one JSON object per line') =>
@@ -120,9 +122,9 @@ Examples:
   npx oncehook dlq redrive --queue deliveries --all --json`;
 
 const DISCARD_HELP = `
-The discard is recorded on the event's inbox row, which stops its waiting retries, resends and redrives. Only a
-later delivery applies the event. A repair stays discarded until \`inbox clear\`. An event whose attempt is running
-is skipped. To delete the stored payload too, use \`events erase\`.
+The discard is recorded on the inbox row of the event or outbox message, which stops its waiting copies and
+redrives. Only a later delivery applies the event. A repair stays discarded until \`inbox clear\`. A message whose
+attempt is running is skipped. To delete an event's stored payload too, use \`events erase\`.
 
 Exit codes:
   0  success

@@ -18,7 +18,7 @@ import type { HeldMessages } from './hold-messages.ts';
 import { withLeftOutRepairs } from './left-out-repairs.ts';
 import { openDlq } from './open-dlq.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
-import { type DiscardResult, recordDiscard } from './record-discard.ts';
+import { createRecordDiscard, type DiscardResult } from './record-discard.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 import {
   type ChoiceOptions,
@@ -123,6 +123,7 @@ export async function requireNotApplied(
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     for (const [key, listed] of await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))) {
       if (listed.kind !== 'row' || !isPossiblyApplied(listed.record.row)) continue;
+      if (listed.record.row.discard?.isCurrent === true || listed.record.row.isDiscarded === true) continue;
       if (!hasCapability(listed.record.row.store, 'holdsMessages')) continue;
       throw new UserError(
         `The PostgreSQL transaction of ${printable(key)} may have committed, and discarding would lose its messages. ` +
@@ -146,7 +147,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const by = options.by ?? context.operatorName();
   requireAuditInfo({ by, reason });
   const { hold, ...services } = await openDlq(options, context, 'write');
-  const record: DiscardDeps['record'] = (deadLetter) => recordDiscard(services, deadLetter, { by, reason });
+  const record = createRecordDiscard(services, { by, reason });
   const discarded: DeadLetter[] = [];
   const warnings = new Set<string>();
   let running = 0;
@@ -171,8 +172,8 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     if (name === 'events') {
       for (const warning of (await findHeldSequences(services, deadLetters)).values())
         terminal.note(`Warning: ${warning}`);
-      preview(terminal, await findWaiting(services, deadLetters), (warning) => `Warning: ${warning}`);
     }
+    preview(terminal, await findWaiting(services, deadLetters), (warning) => `Warning: ${warning}`);
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };

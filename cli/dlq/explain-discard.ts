@@ -6,27 +6,38 @@ import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { statusOf } from '../records/event-summary.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import type { DiscardResult } from './record-discard.ts';
 import { nameOf } from './report.ts';
 
 export const RUNNING = 'skipped: an attempt is running, and may apply it. If that attempt fails, discard it again';
 
-/** Returns a warning for each event that is not simply parked, because its dead letter may look like a mere leftover. */
+/**
+ * Returns a warning for each event or message that is being retried, because its dead letter may look like a mere
+ * leftover. A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
+ */
 export async function findWaiting(
   { inbox, history }: Pick<EventServices, 'inbox' | 'history'>,
   deadLetters: readonly DeadLetter[],
 ): Promise<readonly string[]> {
-  const events = deadLetters.filter((each) => each.kind === 'event' && each.envelope.itemIndex !== 'all');
-  const keys = [...new Set(events.map(({ identity }) => identity))];
+  const isBatch = (each: DeadLetter): boolean => each.kind === 'event' && each.envelope.itemIndex === 'all';
+  const parked = deadLetters.filter((each) => each.reason !== 'receives' && !isBatch(each));
+  const names = new Map(
+    parked.flatMap((each) =>
+      rowKeysOf(each)
+        .slice(0, 1)
+        .map((key) => [key, each.identity]),
+    ),
+  );
+  const keys = [...names.keys()];
   const waiting: string[] = [];
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     const group = keys.slice(n, n + MAX_KEYS_AT_ONCE);
     const [rows, records] = await Promise.all([inbox.readMany(group), history?.readMany(group)]);
     for (const [key, listed] of rows) {
-      if (listed.kind !== 'row') continue;
+      if (listed.kind !== 'row' || listed.record.row.hold !== undefined) continue;
       if (['failed', 'cleared', 'queued'].includes(statusOf({ record: records?.get(key), inbox: listed.record })))
-        waiting.push(`${printable(key)} is waiting for another attempt. The discard stops that too.`);
+        waiting.push(`${printable(names.get(key) ?? key)} is waiting for another attempt. The discard stops that too.`);
     }
   }
   return waiting;
@@ -38,6 +49,8 @@ export function warningOf(deadLetter: DeadLetter, result: DiscardResult | undefi
   switch (result?.kind) {
     case 'finished':
       return `${name} had already finished. Only its dead letter was deleted.`;
+    case 'just-parked':
+      return `${name} was stopped, but it has just got a dead letter. Discard it again to delete that.`;
     case 'not-stopped':
       return `${name} ${result.why}, so any copies that wait in the queue were not stopped. ${result.error ?? ''}`.trim();
     case 'stopped':

@@ -3,14 +3,33 @@ import type { OperatorQueue } from '../aws/operator-queue.ts';
 import { type EventServices, openEventServices } from '../records/event-services.ts';
 import type { Context } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
+import { withHolds } from './held-in-inbox.ts';
 import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
 import { withHistory } from './parked-in-history.ts';
+import type { DlqName } from './read-dead-letter.ts';
 import type { DlqFilter } from './select-messages.ts';
 
 export interface OpenDlq extends EventServices {
   readonly dlq: OperatorQueue;
-  /** Runs `work` on the DLQ's messages, followed by the parked events that only history has. */
+  /** Runs `work` on the DLQ's messages, followed by the parked events that only history has, or by held messages. */
   hold<T>(hide: DurationMs, work: (held: HeldMessages, interruption: AbortSignal) => Promise<T>): Promise<T>;
+}
+
+interface UnqueuedOptions {
+  readonly interruption: AbortSignal;
+  readonly access: 'read' | 'write';
+  readonly onDenied?: (note: string) => void;
+}
+
+/** Extends a DLQ's messages with what is parked without being in SQS. */
+export function withUnqueued(
+  queue: DlqName,
+  held: HeldMessages,
+  services: EventServices,
+  { interruption, access, onDenied }: UnqueuedOptions,
+): HeldMessages {
+  if (queue === 'events') return withHistory(held, services, interruption, access);
+  return queue === 'outbox' ? withHolds(held, services, interruption, onDenied) : held;
 }
 
 /** Opens the dead-letter queue that the options select. */
@@ -27,7 +46,10 @@ export async function openDlq(
     dlq,
     hold: (hide, work) =>
       holdDeadLetters(dlq, hide, context, (held, interruption) =>
-        work(options.queue === 'events' ? withHistory(held, services, interruption, access) : held, interruption),
+        work(
+          withUnqueued(options.queue, held, services, { interruption, access, onDenied: context.terminal.note }),
+          interruption,
+        ),
       ),
   };
 }

@@ -13,6 +13,7 @@ import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { readConsumerRows } from '../records/messages.ts';
 import { holdMessages } from './hold-messages.ts';
+import { withUnqueued } from './open-dlq.ts';
 import type { DeadLetter, DlqName } from './read-dead-letter.ts';
 import { listDeadLetters } from './select-messages.ts';
 
@@ -61,10 +62,11 @@ const HIDE = seconds(60);
 /** Lists a dead-letter queue. Like `dlq list`, it hides the messages from other operators while it runs. */
 export async function listParkedMessages(services: EventServices, queue: MessageQueue): Promise<ParkedMessages> {
   const dlq = await services.deployment.queue(`${queue}Dlq`);
-  if ((await dlq.depth()) === 0) return { messages: [], isTruncated: false };
+  if (queue === 'deliveries' && (await dlq.depth()) === 0) return { messages: [], isTruncated: false };
   const found = new Map<string, ParkedMessage>();
   const options = { hide: HIDE, interruption: new AbortController().signal, onHidden: () => {} };
-  const isTruncated = await holdMessages(dlq, options, async (held) => {
+  const isTruncated = await holdMessages(dlq, options, async (inDlq) => {
+    const held = withUnqueued(queue, inDlq, services, { interruption: options.interruption, access: 'read' });
     let hasUnreadable = false;
     for await (const deadLetters of listDeadLetters(held, { queue })) {
       for (const each of deadLetters) {

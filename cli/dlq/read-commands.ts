@@ -15,7 +15,7 @@ import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import { noteOtherQueues } from './parked-messages.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
 import {
   type DlqFilter,
@@ -104,6 +104,9 @@ export async function show(id: string, options: ShowOptions, context: Context): 
       ))
         terminal.print(line);
     return EXIT.done;
+  }
+  if (isHeld(deadLetter.message)) {
+    throw new UserError('This message is held, so its body is still in the outbox queue. Try again in five minutes.');
   }
   const complete = await withPayload(services, deadLetter);
   const bytes = await bodyOf(complete, services.deployment.bodies);

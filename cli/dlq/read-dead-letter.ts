@@ -38,6 +38,12 @@ export type DeadLetter = {
   | { readonly kind: 'unreadable'; readonly problem: string }
 );
 
+/** Starts the ID of a message that stands for a held one. The key of its inbox row follows. */
+export const HELD_PREFIX = 'held:';
+
+/** Whether the message was built from a held inbox row instead of being received from SQS. It then has no payload. */
+export const isHeld = ({ messageId }: QueueMessage): boolean => messageId.startsWith(HELD_PREFIX);
+
 export const readDeadLetter = (dlq: DlqName, message: QueueMessage): DeadLetter =>
   dlq === 'events' ? readEvent(message) : readOutboxMessage(message);
 
@@ -66,7 +72,8 @@ function readOutboxMessage(message: QueueMessage): DeadLetter {
     types: [name.topic],
     reason,
     name,
-    rowKey: event.key,
+    // A row has only the hash of a long ID, which must not be hashed again.
+    rowKey: isHeld(message) ? message.messageId.slice(HELD_PREFIX.length) : event.key,
     createdAt: event.occurredAt,
     target,
   };

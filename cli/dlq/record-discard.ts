@@ -1,23 +1,26 @@
 /**
  * Makes the discard of a dead letter final, before its message is deleted.
  *
- * Other copies of the event may wait in the queue for hours, so the inbox row must stop them. The row is written first,
+ * Other copies of the event or outbox message may wait in the queue for hours, so the inbox row must stop them. The row is written first,
  * because a running attempt refuses the discard, and history must then stay as it is. After a crash between the steps,
  * the event is stopped but still listed. A redrive skips it, and a second discard removes it.
  */
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { once } from '../../lambda/core/once.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { updateRecord } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 
 export type DiscardResult =
   /** No waiting copy will be applied. */
   | { readonly kind: 'stopped' }
+  /** A held message was stopped, but the consumer had just sent its dead letter, which is still in the DLQ. */
+  | { readonly kind: 'just-parked' }
   /** It had already been applied or superseded, so the dead letter was only a leftover. */
   | { readonly kind: 'finished' }
   /** Only the dead letter is deleted. `why` completes a sentence whose subject is the dead letter. */
@@ -25,20 +28,50 @@ export type DiscardResult =
   /** Nothing was changed, and the dead letter must stay. */
   | { readonly kind: 'running' };
 
-type Services = Pick<EventServices, 'history' | 'inbox' | 'clock'>;
+type Services = Pick<EventServices, 'history' | 'inbox' | 'clock' | 'deployment'>;
+
+type DeadLetterOf<Kind> = Extract<DeadLetter, { readonly kind: Kind }>;
+
+const NO_ROW: DiscardResult = { kind: 'not-stopped', why: 'has no inbox row' };
 
 /** How many times to write a row that attempts keep changing. */
 const MAX_ROUNDS = 3;
 
-/** @throws UserError if AWS fails. The dead letter must then stay. */
-export async function recordDiscard(
+/**
+ * The returned function gives no result for an outbound webhook or an unreadable message, which has no inbox row. It
+ * throws a UserError if AWS fails, and the dead letter must then stay.
+ */
+export function createRecordDiscard(
   services: Services,
-  deadLetter: DeadLetter,
   decision: AuditInfo,
-): Promise<DiscardResult | undefined> {
-  if (deadLetter.kind !== 'event') return undefined;
+): (deadLetter: DeadLetter) => Promise<DiscardResult | undefined> {
+  const describeWorker = once(async () => (await services.deployment.worker()).describe(2));
+
+  async function discardMessage({ rowKey, createdAt, message }: DeadLetterOf<'outbox'>): Promise<DiscardResult> {
+    // Only a stack of this release has holds. The consumer of an earlier one would ignore the discard.
+    if (!isHeld(message) && !(await describeWorker()).hasControl)
+      return { kind: 'not-stopped', why: 'belongs to a stack of an earlier release' };
+    const action = { at: services.clock.now(), ...decision };
+    const { found } = await services.inbox.messages.discard(rowKey, action, createdAt);
+    if (found === 'running' || found === 'finished') return { kind: found };
+    if (found === 'no-row') return NO_ROW;
+    return { kind: found === 'parked' && isHeld(message) ? 'just-parked' : 'stopped' };
+  }
+
+  return async (deadLetter) => {
+    if (deadLetter.kind === 'event') return discardEvent(services, deadLetter, decision);
+    if (deadLetter.kind === 'unreadable' || deadLetter.target !== undefined) return undefined;
+    // A held message has no dead letter to delete, so its discard is nothing without the write.
+    return isHeld(deadLetter.message) ? discardMessage(deadLetter) : discardMessage(deadLetter).catch(asNotStopped);
+  };
+}
+
+async function discardEvent(
+  services: Services,
+  { identity, envelope }: DeadLetterOf<'event'>,
+  decision: AuditInfo,
+): Promise<DiscardResult> {
   const { history, inbox, clock } = services;
-  const { identity, envelope } = deadLetter;
   // A discard applies to the deliveries received up to its timestamp. The timestamp must therefore not precede this
   // delivery, even if this machine's clock is slow.
   const at = epochMs(Math.max(envelope.receivedAt, clock.now()));
@@ -68,7 +101,7 @@ async function discardRow(
 ): Promise<DiscardResult> {
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const row = (await inbox.read(key))?.row;
-    if (row === undefined || row.markerOf !== undefined) return { kind: 'not-stopped', why: 'has no inbox row' };
+    if (row === undefined || row.markerOf !== undefined) return NO_ROW;
     if (isFinished(row)) return { kind: 'finished' };
     if (row.status === 'claimed' && (row.leaseUntil ?? 0) > clock.now()) break;
     const latest = epochMs(Math.max(at, row.failedAt ?? 0, row.discard?.at ?? 0));

@@ -11,6 +11,7 @@ import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts
 import { isDiscarded } from '../../lambda/core/inbox/claim-verdict.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
@@ -27,7 +28,7 @@ import { markQueued } from '../records/update-record.ts';
 import { inTurn, type Pacing } from '../toolkit/bulk.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { isFromHistory } from './parked-in-history.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
 import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from './select-messages.ts';
 
@@ -60,7 +61,7 @@ export interface RedriveSelection extends DlqChoice, RedriveOverrides {
 }
 
 export interface RedriveDeps extends Pacing {
-  readonly inbox: Pick<OperatorInbox, 'read'>;
+  readonly inbox: Pick<OperatorInbox, 'read' | 'messages'>;
   readonly history?: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
@@ -132,15 +133,30 @@ const isOverridden = ({ reason }: Readable, options: RedriveOverrides): boolean 
   (reason === 'unconfirmed' && options.processUnconfirmed === true);
 
 async function sendMessage(
-  { queue }: RedriveDeps,
-  deadLetter: Readable,
+  { queue, inbox, clock }: RedriveDeps,
+  deadLetter: Extract<DeadLetter, { readonly kind: 'outbox' }>,
   options: RedriveOverrides,
 ): Promise<RedriveOutcome> {
+  const { rowKey, target, createdAt, message } = deadLetter;
+  if (isHeld(message)) {
+    const { found } = await inbox.messages.release(rowKey, clock.now());
+    if (found === 'discarded') return { kind: 'discarded' };
+    // The consumer has sent its dead letter since the DLQ was read, or is about to.
+    return found === 'parked' || found === 'running' ? { kind: 'recent' } : { kind: 'redriven', forced: false };
+  }
+  const row = target === undefined ? await rowIfAvailable(inbox, rowKey) : undefined;
+  if (row?.isDiscarded === true && (createdAt ?? 0) <= (row.discardedUpTo ?? 0)) return { kind: 'discarded' };
   const forced = deadLetter.reason === 'expired';
   if (forced && options.processExpired !== true) return { kind: 'expired' };
+  // Otherwise the consumer would park the redriven copy.
+  if (row?.hold !== undefined) await inbox.messages.release(rowKey, clock.now());
   await queue.send(toOutgoing(deadLetter, forced));
   return { kind: 'redriven', forced };
 }
+
+/** The worker and the consumer check the row too, so a redrive can go on while the inbox is unavailable. */
+const rowIfAvailable = async (inbox: RedriveDeps['inbox'], key: string): Promise<InboxRow | undefined> =>
+  (await inbox.read(key).catch(() => undefined))?.row;
 
 async function sendEvent(
   deps: RedriveDeps,
@@ -152,9 +168,8 @@ async function sendEvent(
   const record = await history?.read(identity);
   const { receivedAt } = deadLetter.envelope;
   if (record !== undefined && isDiscardedDelivery(record, receivedAt)) return { kind: 'discarded' };
-  // The worker checks this too, so a redrive can go on while the inbox is unavailable.
-  const seen = await deps.inbox.read(record?.rowKey ?? identity).catch(() => undefined);
-  if (seen !== undefined && isDiscarded(seen.row, receivedAt)) return { kind: 'discarded' };
+  const row = await rowIfAvailable(deps.inbox, record?.rowKey ?? identity);
+  if (row !== undefined && isDiscarded(row, receivedAt)) return { kind: 'discarded' };
   const needsBody = isFromHistory(message) || reason === 'body-gone';
   const stored = needsBody && record !== undefined ? await history?.load(record) : undefined;
   if (stored === undefined && isFromHistory(message)) return { kind: 'unreadable', problem: 'history has no payload' };
@@ -290,7 +305,7 @@ export function describeOutcome(outcome: RedriveOutcome): string {
     case 'recent':
       return 'skipped: it was just parked and needs its own decision';
     case 'discarded':
-      return 'skipped: the event was discarded';
+      return 'skipped: it was discarded';
     case 'unreadable':
       return `skipped: ${outcome.problem}`;
     case 'again':

@@ -5,7 +5,7 @@ import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
 import { shownError } from '../records/shown-text.ts';
 import { isFromHistory } from './parked-in-history.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 
 /**
  * A message's `--json` output, without its body.
@@ -48,7 +48,7 @@ export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: Failure
         reason: deadLetter.message.attributes['reason'] ?? null,
         ...(consumerError !== undefined && { lastError: { name: consumerError.name, message: consumerError.message } }),
         createdAt: iso(deadLetter.createdAt),
-        body: { bytes: Buffer.byteLength(deadLetter.message.body) },
+        body: isHeld(deadLetter.message) ? { held: true } : { bytes: Buffer.byteLength(deadLetter.message.body) },
         ...common,
       };
     case 'unreadable':
@@ -64,7 +64,10 @@ export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(1
 export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: FailureSummary): string {
   const { message, reason, types } = deadLetter;
   const since = (iso(message.sentAt) ?? '-').padEnd(24);
-  const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${abridged(types[0] ?? '')})`;
+  const what =
+    deadLetter.kind === 'unreadable'
+      ? `: ${deadLetter.problem}`
+      : ` (${abridged(types[0] ?? '')}${isHeld(message) ? ', held' : ''})`;
   const error = deadLetter.kind === 'event' ? deadLetter.envelope.wait?.parked?.lastError : consumerError;
   const why = error === undefined ? '' : `  ${shownError(error)}`;
   return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${why}`);

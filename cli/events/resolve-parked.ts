@@ -2,9 +2,9 @@ import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
 import { RUNNING, warningOf } from '../dlq/explain-discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
 import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
-import { withHistory } from '../dlq/parked-in-history.ts';
+import { withUnqueued } from '../dlq/open-dlq.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
-import { recordDiscard } from '../dlq/record-discard.ts';
+import { createRecordDiscard } from '../dlq/record-discard.ts';
 import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
@@ -76,7 +76,7 @@ export async function discardEvents(
           if (possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
           warnings = await findHeldSequences(services, deadLetters);
         },
-        record: (deadLetter) => recordDiscard(services, deadLetter, { by, reason }),
+        record: createRecordDiscard(services, { by, reason }),
         onResult(deadLetter, result) {
           const key = deadLetter.identity;
           const warning = [warningOf(deadLetter, result) ?? [], warnings.get(key) ?? []].flat().join(' ') || undefined;
@@ -103,9 +103,9 @@ async function resolve(
   const dlq = await services.deployment.queue(`${queue}Dlq`);
   const options = { hide: READ_VISIBILITY_TIMEOUT, interruption, onHidden: () => {} };
   const message = await holdMessages(dlq, options, async (held) => {
-    const all = queue === 'events' ? withHistory(held, services, interruption, 'write') : held;
+    const all = withUnqueued(queue, held, services, { interruption, access: 'write' });
     await act(all, (result) => results.set(result.key, result));
-    return held.missed() !== undefined ? `not found. ${held.missed()}` : NOT_FOUND;
+    return all.missed() !== undefined ? `not found. ${all.missed()}` : NOT_FOUND;
   });
   return keys.map((key) => results.get(key) ?? { key, ok: false, message });
 }

@@ -1,7 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
+import { epochMs } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { audit, click, expectText, launchBrowser, openPage, search } from './browser.ts';
@@ -321,6 +324,28 @@ it('shows a parked message on the overview, in a search and under Parked, and re
   await click(page, 'Close');
 
   await expectMain(page).toContain('Messages consumed receipt.requested');
+});
+
+it('shows a held message under Parked, and discards it', async () => {
+  const { endpoints, region, credentials, tables } = aws;
+  const client = new DynamoDBClient({ endpoint: endpoints.dynamodb, region, credentials: { ...credentials } });
+  const { messages } = createOperatorInbox({ client, table: tables['inbox'] ?? '', isLocal: true });
+  const at = epochMs(Date.now());
+  await messages.hold(
+    { id: 'stripe#evt_held#1', topic: 'receipt', createdAt: at },
+    { at, by: 'ada', reason: '' },
+    'forever',
+  );
+  client.destroy();
+  const page = await open('parked');
+
+  await click(page.getByRole('article').filter({ hasText: 'evt_held' }), 'Discard');
+  await page.getByLabel('Reason').fill('erased');
+  await click(page, 'Discard 1 message');
+  await expectText(page.getByRole('dialog')).toContain('Discarded 1 of 1 message');
+  await click(page, 'Close');
+
+  await expectMain(page).not.toContain('evt_held');
 });
 
 it('shows an event that threw RetryLater as waiting, with its reason and no error', async () => {

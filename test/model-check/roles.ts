@@ -7,7 +7,7 @@ import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
 import { type DiscardDeps, discardDeadLetters } from '../../cli/dlq/discard.ts';
 import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../../cli/dlq/hold-messages.ts';
 import type { DeadLetter } from '../../cli/dlq/read-dead-letter.ts';
-import { recordDiscard } from '../../cli/dlq/record-discard.ts';
+import { createRecordDiscard } from '../../cli/dlq/record-discard.ts';
 import { type RedriveDeps, redriveDeadLetters } from '../../cli/dlq/redrive.ts';
 import { clearEvent } from '../../cli/inbox/clear.ts';
 import { redriveAll } from '../../cli/outbox/redrive.ts';
@@ -309,9 +309,10 @@ const discardWith = (recordOf: (context: ActorContext) => DiscardDeps['record'])
 export const DISCARD_REASON = 'unwanted';
 
 /** `oncehook dlq discard --all`. */
-export const discard: Role = discardWith((context) => (deadLetter) => {
-  const services = { inbox: inboxOf(context), history: undefined, clock: context.clock };
-  return recordDiscard(services, deadLetter, { by: 'ops', reason: DISCARD_REASON });
+export const discard: Role = discardWith((context) => {
+  const deployment = { worker: async () => ({ describe: async () => ({ hasControl: true }) }) } as never;
+  const services = { inbox: inboxOf(context), history: undefined, clock: context.clock, deployment };
+  return createRecordDiscard(services, { by: 'ops', reason: DISCARD_REASON });
 });
 
 /** The `dlq discard` of release 0.4, which writes nothing to the inbox. */

@@ -4,6 +4,7 @@ import { listParked } from '../../../cli/records/list-events.ts';
 import { isPossiblyApplied } from '../../../lambda/core/inbox/generation.ts';
 import { seconds } from '../../../lambda/core/time.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
+import { outcomeOfRow } from '../../../lambda/reconcile/event-status.ts';
 import type { Call } from '../../support/memory-dynamodb/interception.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
 import { aBadRelease, credit } from './a-bad-release.ts';
@@ -189,6 +190,15 @@ describe('dlq discard', () => {
     stack.stage.intercept((call) => (isInboxUpdate(call) ? { before: new Error('unavailable') } : undefined));
 
     expect([(await stack.run(DISCARD)).code, stack.parked().length]).toEqual([1, 1]);
+  });
+
+  it('makes reconciliation report the event as discarded without history', async () => {
+    const stack = await aParkedEvent({ isOff: true });
+
+    await stack.run(DISCARD);
+
+    const rows = [...(await stack.services.inbox.readMany(['app#e1'])).values()];
+    expect(rows.map((row) => outcomeOfRow(row, stack.clock.now()).is)).toEqual(['discarded']);
   });
 
   it('keeps the mark that an event was never sent to its route', async () => {

@@ -20,7 +20,8 @@ export interface Action {
 const MESSAGE_EFFECTS: Readonly<Record<MessageQueue, Partial<Record<Action['kind'], string>>>> = {
   outbox: {
     redrive: 'Each message returns to the outbox queue. The consumer skips one that it has already applied.',
-    discard: 'Each message is deleted without being consumed. This cannot be undone.',
+    discard:
+      'Each message is deleted without being consumed, and so are its copies that still wait in the queue. This cannot be undone.',
   },
   deliveries: {
     redrive: 'Each webhook is sent to its target again, with the same idempotency key.',
@@ -184,7 +185,7 @@ export function ActionDialog({
           <input name="by" required defaultValue={session.operator} />
         </label>
       )}
-      {kind === 'discard' && queue !== undefined && <p class="notice">The discard of a message is not recorded.</p>}
+      {kind === 'discard' && queue === 'deliveries' && <p class="notice">The discard of a webhook is not recorded.</p>}
       {decisions.map(({ name, label }) => (
         <label key={name} class="decision">
           <input type="checkbox" name={name} />

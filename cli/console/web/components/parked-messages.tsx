@@ -43,7 +43,7 @@ export function ParkedMessageList({ session, queue, depth, onChoose }: Props): V
           <>
             {(isTruncated || depth > messages.length) && (
               <p class="notice warning">
-                The dead-letter queue holds about {depth}, and {messages.length} are listed. Select Refresh, or run{' '}
+                About {depth} are parked, and {messages.length} are listed. Select Refresh, or run{' '}
                 <code>{session.commands[queue]}</code>.
               </p>
             )}

@@ -19,9 +19,13 @@ export function Parked({ session }: ViewProps): VNode {
   const refreshMs = session.isLocal ? session.refreshMs : DEPLOYED_REFRESH_MS;
   const parked = useResource<ParkedEvents>('api/parked', refreshMs);
   const queues = useResource<QueueDepths>('api/queues', refreshMs);
+  // Counting reads the row of every failed message, so a deployed stack is counted only on request.
+  const held = useResource<number>('api/held-messages', session.isLocal ? refreshMs : undefined);
   const [action, setAction] = useState<Action>();
   const [refreshes, setRefreshes] = useState(0);
-  const { deadLetters = 0, ...depths } = queues.data ?? { outbox: 0, deliveries: 0 };
+  const { deadLetters = 0, outbox = 0, deliveries = 0 } = queues.data ?? {};
+  const depths = { outbox: outbox + (held.data ?? 0), deliveries };
+  const isCounted = queues.data !== undefined && held.data !== undefined;
   const messageQueues = (['outbox', 'deliveries'] as const).filter((queue) => depths[queue] > 0);
 
   function refresh(): void {
@@ -29,6 +33,7 @@ export function Parked({ session }: ViewProps): VNode {
     setRefreshes(refreshes + 1);
     parked.reload();
     queues.reload();
+    held.reload();
   }
 
   return (
@@ -56,7 +61,7 @@ export function Parked({ session }: ViewProps): VNode {
                 Run <code>{session.commands.events}</code> to see all of them.
               </p>
             )}
-            {events.length === 0 && queues.data !== undefined && deadLetters + messageQueues.length === 0 && (
+            {events.length === 0 && isCounted && deadLetters + messageQueues.length === 0 && (
               <div class="card">
                 <Empty title="Nothing is parked">
                   Events and messages appear here after a permanent error or their last retry.
@@ -78,6 +83,7 @@ export function Parked({ session }: ViewProps): VNode {
         )}
       </Loaded>
       {queues.error !== undefined && <p class="notice warning">Parked messages were not counted. {queues.error}</p>}
+      {held.error !== undefined && <p class="notice warning">Held messages were not counted. {held.error}</p>}
       {messageQueues.map((queue) => (
         <ParkedMessageList
           key={`${queue} ${refreshes}`}

@@ -70,6 +70,11 @@ it('an event whose SQL transaction may have committed is discarded only with --p
 
   expect((await h.run('dlq discard --all --reason test --yes')).notes).toContain('may have committed');
   expect(h.queues.messages(DEAD_LETTERS)).toHaveLength(1);
+  const spare = h.queues.messages(DEAD_LETTERS)[0]?.body ?? '';
   await h.run('dlq discard --all --reason test --yes --possibly-applied');
   expect(h.queues.messages(DEAD_LETTERS)).toEqual([]);
+
+  // The decision also covers a spare dead letter.
+  h.queues.put(DEAD_LETTERS, spare);
+  expect((await h.run('dlq discard --all --reason test --yes')).code).toBe(0);
 });

@@ -1,0 +1,101 @@
+/**
+ * Extends the outbox DLQ with the messages that an operator has parked, but whose dead letters the consumer has yet to
+ * send. Only their inbox rows show them, so they have no payload.
+ *
+ * The consumer can park such a message after the DLQ was read and before its row is. It would then be in neither list.
+ * So the keys are also read before the DLQ, and a row that has been parked since then is included.
+ */
+import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { messageStateOf } from '../../lambda/core/inbox/message-state.ts';
+import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
+import { isAccessDenied } from '../aws/explain-error.ts';
+import { isExpectedError } from '../base/expected-error.ts';
+import type { EventServices } from '../records/event-services.ts';
+import type { HeldMessages } from './hold-messages.ts';
+import { HELD_PREFIX, isHeld, readDeadLetter, rowKeysOf } from './read-dead-letter.ts';
+
+type Services = Pick<EventServices, 'inbox' | 'clock'>;
+
+/**
+ * Extends `dlq`, so that its last message is followed by the held ones. If the inbox cannot be read, they count as missed.
+ *
+ * @param onDenied Called instead if the operator's policy lacks a permission, which earlier releases did not need here.
+ */
+export function withHolds(
+  dlq: HeldMessages,
+  services: Services,
+  interruption: AbortSignal,
+  onDenied?: (note: string) => void,
+): HeldMessages {
+  let unchecked: string | undefined;
+  function giveUp(error: unknown): undefined {
+    if (!isExpectedError(error)) throw error;
+    const note = `Held messages were not checked. ${oneLine(error)}`;
+    if (onDenied !== undefined && isAccessDenied(error)) onDenied(note);
+    else unchecked = note;
+  }
+
+  async function* allBatches(): AsyncGenerator<readonly QueueMessage[], undefined> {
+    const before = await failedKeys(services).catch(giveUp);
+    const seen = new Set<string>();
+    for (let batch = await dlq.next(); batch.length > 0; batch = await dlq.next()) {
+      for (const key of batch.flatMap((message) => rowKeysOf(readDeadLetter('outbox', message)))) seen.add(key);
+      yield batch;
+    }
+    if (before === undefined || interruption.aborted) return;
+    const rows = await failedKeys(services)
+      .then((after) =>
+        readHeld(
+          services,
+          [...new Set([...before, ...after])].filter((key) => !seen.has(key)),
+        ),
+      )
+      .catch(giveUp);
+    for (const row of rows ?? []) yield [toMessage(row)];
+  }
+
+  const batches = allBatches();
+  return {
+    next: async () => (interruption.aborted ? undefined : (await batches.next()).value) ?? [],
+    missed: () => [dlq.missed() ?? [], unchecked ?? []].flat().join(' ') || undefined,
+    remove: async (message) => (isHeld(message) ? undefined : dlq.remove(message)),
+  };
+}
+
+/** It reads the row of every failed message. @throws UserError if DynamoDB fails. */
+export const countHeld = async (services: Services): Promise<number> =>
+  (await readHeld(services, await failedKeys(services))).length;
+
+async function failedKeys({ inbox }: Services): Promise<readonly string[]> {
+  const keys: string[] = [];
+  for await (const page of inbox.attentionPages('failed'))
+    keys.push(...page.filter((key) => key.startsWith(inboxKey(OUTBOX_SOURCE, ''))));
+  return keys;
+}
+
+async function readHeld({ inbox, clock }: Services, keys: readonly string[]): Promise<readonly InboxRow[]> {
+  const rows: InboxRow[] = [];
+  for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
+    for (const listed of (await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))).values()) {
+      if (listed.kind !== 'row') continue;
+      const { row } = listed.record;
+      const isJustParked = messageStateOf(row, clock.now()) === 'parked' && row.operatorPark?.isCurrent === true;
+      if (row.hold !== undefined || isJustParked) rows.push(row);
+    }
+  }
+  return rows;
+}
+
+const toMessage = ({ key, eventId, type, operatorPark }: InboxRow): QueueMessage => ({
+  messageId: `${HELD_PREFIX}${key}`,
+  receipt: '',
+  body: 'null',
+  receives: 0,
+  sentAt: operatorPark?.at,
+  firstReceivedAt: undefined,
+  groupId: undefined,
+  attributes: { id: eventId, topic: type, reason: 'operator' },
+});
