@@ -14,7 +14,7 @@ export type OperatorSequences = ReturnType<typeof createOperatorSequences>;
 const REPAIRS_KEY = { resource: { S: 'repairs:#sources' } };
 
 /** Who stopped a repair, and when (ISO 8601). */
-interface RepairStop {
+export interface RepairStop {
   readonly by: string;
   readonly at: string;
 }

@@ -1,7 +1,9 @@
 /** What the CLI and the console tell an operator before and after a discard. */
+
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
+import { groupBy } from '../base/group-by.ts';
 import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import type { EventServices } from '../records/event-services.ts';
@@ -65,7 +67,7 @@ export function warningOf(deadLetter: DeadLetter, result: DiscardResult | undefi
 /** Says how the discarded events and repairs can still be applied. */
 export function waysBack(discarded: readonly DeadLetter[]): readonly string[] {
   const envelopes = discarded.flatMap((each) => (each.kind === 'event' ? each.envelope : []));
-  const bySource = Map.groupBy(envelopes, ({ source }) => source);
+  const bySource = groupBy(envelopes, ({ source }) => source);
   const repairs = [...bySource].flatMap(([source, [first, ...others]]) => {
     const name = repairNameOf(source);
     if (name === undefined || first === undefined) return [];

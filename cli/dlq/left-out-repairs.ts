@@ -2,6 +2,7 @@
  * `dlq list --source X` shows the repairs of X, but a redrive or discard leaves them. A command that was meant for events
  * must not decide about a repair.
  */
+import { groupBy } from '../base/group-by.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
@@ -20,7 +21,7 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
   };
 
   function note(terminal: Pick<Terminal, 'note'>): void {
-    for (const [source, { length }] of Map.groupBy(keys, (key) => splitKey(key).source)) {
+    for (const [source, { length }] of groupBy(keys, (key) => splitKey(key).source)) {
       const options = Object.entries({
         queue: queue === 'events' ? undefined : queue,
         source,
