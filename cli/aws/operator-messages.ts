@@ -42,7 +42,7 @@ const MAX_ROUNDS = 4;
  * An operator's actions on the inbox rows of outbox messages. Each reads the row consistently, and decides again if the
  * row changes before its write. Every method throws a UserError if DynamoDB fails.
  */
-export function createOperatorMessages(dynamoTable: DynamoTable) {
+export function createOperatorMessages(dynamoTable: DynamoTable, createToken: () => string = randomUUID) {
   const { client, table } = dynamoTable;
   const { ask, get } = createOperatorTable(dynamoTable);
 
@@ -59,7 +59,7 @@ export function createOperatorMessages(dynamoTable: DynamoTable) {
     });
 
   async function act(key: string, now: EpochMs, plan: Plan): Promise<MessageChange> {
-    const token = randomUUID();
+    const token = createToken();
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const item = await get(encodeItem({ id: key }), true);
       const row = item === undefined ? undefined : decodeRow(item);

@@ -16,7 +16,7 @@ import { type InboxRow, storedType } from '../../core/inbox/inbox-row.ts';
 import type { OperatorAction } from '../../core/inbox/row-notes.ts';
 import { type EpochMs, toIso } from '../../core/time.ts';
 import { attentionOf, SCHEMA_VERSION } from './inbox-item.ts';
-import { encodeOperatorPark } from './row-notes.ts';
+import { encodeDiscard, encodeOperatorPark } from './row-notes.ts';
 
 /** A message that an event has committed. */
 export interface CommittedMessage {
@@ -35,16 +35,16 @@ interface Target {
 
 type Attributes = Readonly<Record<string, unknown>>;
 
-/** The attributes of a row that an operator has stopped. The row must not expire, or the message would run again. */
-const stopped = (status: 'failed' | 'parked', key: string, action: OperatorAction, token: string): Attributes => ({
-  status,
-  attention: attentionOf(status, key),
+const held = (key: string, action: OperatorAction, token: string): Attributes => ({
+  status: 'failed',
+  attention: attentionOf('failed', key),
   operatorPark: encodeOperatorPark(action, token),
 });
 
 const lastErrorParts = ({ lastError, failedAt }: InboxRow, ...names: string[]): string[] =>
   (lastError ?? failedAt) === undefined ? [] : names.map((name) => `lastError.${name}`);
 
+/** What a stopped row loses. It must not expire, or the message would run again. */
 const whenStopped = (row: InboxRow): string[] => [
   'leaseUntilMs',
   'expiresAt',
@@ -53,7 +53,7 @@ const whenStopped = (row: InboxRow): string[] => [
 
 /** Holds a message. Its row is `failed` until the consumer has sent the dead letter. */
 export const buildHold = (target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput =>
-  change(target, row, stopped('failed', row.key, action, target.token), whenStopped(row));
+  change(target, row, held(row.key, action, target.token), whenStopped(row));
 
 /** Creates a held row for a message that has had no attempt. The condition protects the row of a first attempt. */
 export function buildCreateHeld(
@@ -72,7 +72,7 @@ export function buildCreateHeld(
     bodyHash: '',
     attempts: 0,
     failures: 0,
-    ...stopped('failed', key, action, target.token),
+    ...held(key, action, target.token),
   };
   return { ...update(target, key, attributes, []), ConditionExpression: 'attribute_not_exists(id)' };
 }
@@ -98,7 +98,12 @@ export const buildDiscardMessage = (
   change(
     target,
     row,
-    { ...stopped('parked', row.key, action, target.token), discardedBy: target.token, discardedUpToMs: upTo },
+    {
+      status: 'parked',
+      attention: attentionOf('parked', row.key),
+      operatorPark: encodeDiscard(row, action, target.token),
+      discardedUpToMs: upTo,
+    },
     whenStopped(row),
   );
 

@@ -11,7 +11,7 @@ import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { OperatorAction, OperatorPark } from '../../core/inbox/row-notes.ts';
 import { epochMs, toIso } from '../../core/time.ts';
 import { attentionOf, encodeFreshRow } from './inbox-item.ts';
-import { buildNoteUpdate, encodeOperatorPark } from './row-notes.ts';
+import { buildNoteUpdate, encodeDiscard } from './row-notes.ts';
 
 /**
  * Builds the update that parks a failed row for an operator. The status condition stops the update from overwriting a
@@ -48,12 +48,10 @@ export const buildPark = (
  * redrive as already attempted.
  */
 export function buildDiscard(table: string, row: InboxRow, action: OperatorAction): UpdateItemCommandInput {
-  const { key, status, operatorPark: park, discard } = row;
+  const { key, status } = row;
   const token = randomUUID();
-  // These two notes count only with the row's token, and a discard must not change whether it may have been applied.
-  const replaced = park && { park: encodeOperatorPark(park, park.isCurrent ? token : '') };
+  // This note counts only with the row's token, and a discard must not change whether it may have been applied.
   const unsent = row.isUnsent === true ? ', unsentBy = :new' : '';
-  const wasParked = discard?.isCurrent === true ? discard.wasParked : status === 'parked';
   // DynamoDB rejects a path into a map that does not exist.
   const schedule = row.lastError === undefined ? '' : ', lastError.nextAttemptAt, lastError.retryUntil';
   return {
@@ -65,7 +63,7 @@ export function buildDiscard(table: string, row: InboxRow, action: OperatorActio
     ExpressionAttributeValues: encodeItem({
       ':parked': 'parked',
       ':attention': attentionOf('parked', key),
-      ':discard': { ...encodeOperatorPark(action, token), discard: { wasParked, ...replaced } },
+      ':discard': encodeDiscard(row, action, token),
       ':redrivenAt': Math.max(action.at, row.redrivenAt ?? 0),
       ':new': token,
       ':token': row.claimToken,

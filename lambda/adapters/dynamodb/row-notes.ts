@@ -7,7 +7,7 @@ import type { Application } from '../../core/inbox/application.ts';
 import type { Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { entryHashOf } from '../../core/inbox/inbox-key.ts';
-import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
+import { AMBIGUOUS_ID, type InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { OperatorAction, OperatorPark, RowNotes } from '../../core/inbox/row-notes.ts';
 import { topicsAfter } from '../../core/outbox/message-numbers.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
@@ -121,9 +121,7 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
   isRetryRequested: {
     read: (row) => (row['status'] === 'failed' && row['retryRequestedBy'] === row['claimToken'] ? true : undefined),
   },
-  isDiscarded: {
-    read: (row) => (row['status'] === 'parked' && row['discardedBy'] === row['claimToken'] ? true : undefined),
-  },
+  isDiscarded: { read: (row) => (discardOf(row)?.isCurrent === true ? true : undefined) },
   discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time), clear: () => ({ discardedUpToMs: REMOVE }) },
   discard: { read: discardOf },
   wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },
@@ -224,6 +222,17 @@ export const encodeOperatorPark = ({ at, by, reason }: OperatorAction, claimToke
   reason,
   claimToken,
 });
+
+/** Encodes a discard as the row's `operatorPark`. A park that was current stays so under the new token. */
+export function encodeDiscard(
+  { status, operatorPark: park, discard }: InboxRow,
+  action: OperatorAction,
+  token: string,
+): Fields {
+  const replaced = park && { park: encodeOperatorPark(park, park.isCurrent ? token : '') };
+  const wasParked = discard?.isCurrent === true ? discard.wasParked : status === 'parked';
+  return { ...encodeOperatorPark(action, token), discard: { wasParked, ...replaced } };
+}
 
 /** A hold is an operator's park on a row that is not parked yet. */
 function holdOf(row: Fields): RowNotes['hold'] {

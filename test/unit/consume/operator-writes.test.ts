@@ -72,7 +72,7 @@ describe("an operator's write to a message's row", () => {
     await discard(KEY, { ...ACTION, at: plus(T0, -60_000) });
 
     expect(messageStateOf(await row(), T0)).toBe('discarded');
-    expect(await row()).toMatchObject({ discardedUpTo: T0 });
+    expect(await row()).toMatchObject({ discardedUpTo: T0, discard: { by: 'ada', isCurrent: true } });
   });
 
   it('leaves a finished message alone, and discards nothing without a row', async () => {
