@@ -145,12 +145,45 @@ const keepingToken: Guard['without'] = {
   },
 };
 
+/** Selects an operator's writes to the row of a message. */
+const marks: WriteFilter = (write) =>
+  at('inbox', 'Update', '#claimToken')(write) && write.Key?.['id']?.S?.startsWith('outbox:') === true;
+
+/** Stores an attribute under a name that nothing reads. */
+const unread = (name: string, isMeant: WriteFilter): Guard['without'] => ({
+  condition: (input: Write) =>
+    isMeant(input) ? JSON.parse(JSON.stringify(input).replace(`:"${name}"`, ':"unread"')) : input,
+});
+
+/** Makes an operator's write to the row of a message keep the row's claim token. */
+const markKeepingToken: Guard['without'] = {
+  condition(input: Write) {
+    const { ':claimToken': fresh, ':old': old } = input.ExpressionAttributeValues ?? {};
+    if (!marks(input) || old === undefined) return input;
+    return JSON.parse(JSON.stringify(input).replaceAll(String(fresh?.S), String(old.S)));
+  },
+};
+
 const guard = (without: Guard['without'], scenario: string, fault: Fault, found: string): Guard => ({
   without,
   scenario,
   fault,
   found,
 });
+
+// biome-ignore format: a table has a line for each of its rows
+const messageGuards = (queue: string, suffix: string): Readonly<Record<string, Guard>> => Object.fromEntries(([
+  ['a hold creates a row only if there is none', condition('attribute_not_exists(id)', marks), 'a hold against the first attempt of a message', 'none', 'final'],
+  ['a hold replaces the claim token', markKeepingToken, 'a hold against the scheduled attempt of a message', 'none', 'final'],
+  ['a hold passes to the claim that parks it', unread('operatorPark', takesOver), 'a hold against the scheduled attempt of a message', 'none', 'final'],
+  ['the dead letter is sent before the row is parked', { order: sends(`/outbox-dlq${suffix}`) }, 'a hold against the scheduled attempt of a message', 'killed after', 'I2'],
+  ['a release replaces the claim token', markKeepingToken, 'a release against the park of a held message', 'none', 'ignored'],
+  ['a retry is marked on the row', unread('retryRequestedBy', marks), 'a retry against the return of a message', 'none', 'ignored'],
+  ['a discard records the copies that it covers', unread('discardedUpToMs', marks), 'a discard against the park of a held message', 'none', 'final'],
+  ['a discard stops a copy that is due', unread('discardedUpToMs', marks), 'a discard against the scheduled attempt of a message', 'none', 'final'],
+  ['the status is unchanged', condition('#status = :seen', marks), 'a discard against the commit of a message', 'none', 'final'],
+  ['the claim token is unchanged', condition('claimToken = :old', marks), 'a discard against the takeover of a crashed consumer', 'none', 'I3'],
+] as const).map(([name, without, scenario, fault, found]) => [`message on a ${queue} queue: ${name}`, guard(without, `${scenario}, on a ${queue} queue`, fault, found)]));
 
 // biome-ignore format: a table has a line for each of its rows
 export const GUARDS: Readonly<Record<string, Guard>> = {
@@ -209,4 +242,6 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'hop: the message keeps its original sent time': guard(withoutField('hop'), 'a hop of an event that was discarded', 'none', 'I1'),
   'hop: copies share a lineage': guard(withoutField('lineage'), 'a first hop', 'killed after', 'multiplied'),
   'outbox: the message is sent before its row is deleted': guard({ order: sends('/outbox') }, 'dispatcher, sweep and consumer', 'none', 'I2'),
+  ...messageGuards('standard', ''),
+  ...messageGuards('FIFO', '.fifo'),
 };

@@ -18,6 +18,9 @@ import { change } from './state.ts';
 
 export const SECRET = 'a secret of the schedules';
 
+/** How long the message of the event `postponed` waits. No fault delays a retry until then. */
+export const POSTPONED_SECONDS = 2400;
+
 const add = (work: Pick<Work, 'write'>, account: string, field: string): void =>
   work.write({
     Update: {
@@ -124,6 +127,8 @@ const on = {
     if (!acting().state.isFixed) await acting().die();
     return credit(event, work);
   }) satisfies Handler<never>,
+  /** Emits a message that kills its process until the cause is fixed. */
+  'deadly receipt': (async (event, work) => void work.emit('deadly', { event: event.id })) satisfies Handler<never>,
   /** Throws `RetryLater` until the event is a minute old. */
   early: (async (event, work) => {
     if (acting().clock.now() - Date.parse(event.receivedAt) < 60_000) throw new RetryLater(60, 'too early');
@@ -206,8 +211,9 @@ export const earlierSources = defineSources({ upgraded: { provider: earlier, on 
  * message of `first` fails once, and that of `second` credits the account `overtaken` if it runs before `first` is
  * applied.
  */
-export const consumer = onceConsumer<{ readonly event: string }>(async ({ payload }, work) => {
-  if (payload.event === 'deadly' && !acting().state.isFixed) await acting().die();
+export const consumer = onceConsumer<{ readonly event: string }>(async ({ topic, payload }, work) => {
+  if ((payload.event === 'deadly' || topic === 'deadly') && !acting().state.isFixed) await acting().die();
+  if (payload.event === 'postponed' && !acting().state.isFixed) throw new RetryLater(POSTPONED_SECONDS, 'not yet');
   if (payload.event === 'first' && work.attempt === 1) throw new Error('once');
   if (payload.event === 'second' && countOf(acting().state, 'first', 'receipts') === 0)
     add(work, 'overtaken', 'credits');

@@ -202,7 +202,7 @@ export const secondWorker: Role = {
   },
 };
 
-export const consumerOf = (config: Config, most = 10): Role => ({
+export const consumerOf = (config: Config, most = 10, maxReceives = MAX_ATTEMPTS): Role => ({
   name: 'consume',
   canBegin: isVisible(config.outboxQueueUrl),
   act: (context) =>
@@ -210,7 +210,7 @@ export const consumerOf = (config: Config, most = 10): Role => ({
       context,
       config.outboxQueueUrl,
       receive(context, config.outboxQueueUrl, most, CONSUME_HIDDEN_MS, {
-        maxReceives: MAX_ATTEMPTS,
+        maxReceives,
         dlq: config.outboxDlqUrl,
       }),
       (event) => createConsumeFunction(config, partsOf(context))(event, context.invoke(CONSUME_MS)),

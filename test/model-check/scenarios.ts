@@ -11,6 +11,7 @@ import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, tota
 import { savedInOrder } from './forwarding.ts';
 import { earlierSources } from './handlers.ts';
 import { BEFORE_FIRST_HOP, copyMessages, hopefulWorker, nextMessage, onSchedule } from './hops.ts';
+import { MESSAGE_SCENARIOS } from './messages.ts';
 import {
   clear,
   config,
@@ -296,6 +297,7 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   ),
   ...HOPS,
+  ...MESSAGE_SCENARIOS,
 ];
 
 const CROWDED = ['credit', 'stumble', 'broken', 'early', 'step', 'credit'].map((type, n) => send(type, `e${n + 1}`));

@@ -27,6 +27,8 @@ export interface State extends SqsState {
   readonly saved: readonly { readonly key: string; readonly epoch: number }[];
   /** The runs of the `long outage` handler that its inbox row did not schedule. */
   readonly unscheduledRuns: readonly ('early' | 'after a park')[];
+  /** The commands on a message that have reported success, in that order. */
+  readonly reported: readonly string[];
   /** The counter that numbers messages and stream records. */
   readonly named: number;
   /** Whether the cause of the handlers' failures has been fixed. */
@@ -45,6 +47,7 @@ export const EMPTY: State = {
   owed: [],
   saved: [],
   unscheduledRuns: [],
+  reported: [],
   isFixed: false,
 };
 
