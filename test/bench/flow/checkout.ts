@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type * as Consume from '../../../lambda/entry/consume-function.ts';
 import type * as Receive from '../../../lambda/entry/receive-function.ts';
 import type * as Work from '../../../lambda/entry/work-function.ts';
 import type * as Forward from '../../../lambda/forward/handler.ts';
@@ -7,9 +8,16 @@ import type * as Options from '../../../lambda/forward/options.ts';
 import type * as Api from '../../../lambda/oncehook.ts';
 
 /** The code that a simulation runs. */
-export type Checkout = typeof Api & typeof Receive & typeof Work & typeof Forward & typeof Options;
+export type Checkout = typeof Api & typeof Receive & typeof Work & typeof Consume & typeof Forward & typeof Options;
 
-const MODULES = ['oncehook', 'entry/receive-function', 'entry/work-function', 'forward/handler', 'forward/options'];
+const MODULES = [
+  'oncehook',
+  'entry/receive-function',
+  'entry/work-function',
+  'entry/consume-function',
+  'forward/handler',
+  'forward/options',
+];
 
 /** Loads the functions of the checkout in `folder`, which must have its dependencies installed. */
 export async function loadCheckout(folder: string): Promise<Checkout> {

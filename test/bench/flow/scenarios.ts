@@ -1,4 +1,5 @@
 /** Bursts and outages, each with its budget. */
+import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import type { Clock, PostRequest, PostResult } from '../../../lambda/core/ports.ts';
 import { milliseconds } from '../../../lambda/core/time.ts';
@@ -156,6 +157,28 @@ const outageOf =
     ];
   };
 
+const messageOutage: Measure = async (checkout, seed) => {
+  const count = 360;
+  let failedCalls = 0;
+  const consumer = (clock: Clock): Consumer => {
+    const handle = async (): Promise<void> => {
+      const isDown = clock.now() < T0 + HOUR_MS;
+      await clock.sleep(isDown ? REJECT : SERVE);
+      if (!isDown) return;
+      failedCalls += 1;
+      throw new Error('503');
+    };
+    return checkout.onceConsumer(handle, { retryFor: checkout.hours(20) });
+  };
+  const sources = forwardTo(checkout, healthy);
+  const run = await simulate(checkout, seed, { deliveries: evenly(count, HOUR_MS / count), sources, consumer });
+  return [
+    ['360 messages in a 1-hour outage: last message after recovery', '≤ 10 min', lastEvent(run, HOUR_MS)],
+    ['calls to the dead API', '≤ 1.1 × baseline', whole(failedCalls)],
+    ['DynamoDB / SQS requests per message', '', perEvent(run)],
+  ];
+};
+
 const retryLater: Measure = async (checkout, seed) => {
   const api = createQuota();
   const sources = (clock: Clock): Sources => {
@@ -225,6 +248,7 @@ export const SCENARIOS: Readonly<Record<string, Measure>> = {
   'late-messages': lateMessages,
   'short-outage': outageOf(1),
   'long-outage': outageOf(6),
+  'message-outage': messageOutage,
   'retry-later': retryLater,
   'hanging-route': hangingRoute,
 };

@@ -1,14 +1,17 @@
 /**
- * Runs the real receive and work functions on a simulated clock. It stands in for API Gateway, Lambda's SQS poller, SQS
- * and DynamoDB, so its results depend on the seed and not on the machine.
+ * Runs the real receive, work and consume functions on a simulated clock. It stands in for API Gateway, Lambda's SQS
+ * poller, SQS and DynamoDB, so its results depend on the seed and not on the machine.
  */
 import { createHmac } from 'node:crypto';
 import type { ChangeMessageVisibilityRequest, SendMessageBatchRequest, SendMessageRequest } from '@aws-sdk/client-sqs';
+import { textAttributes } from '../../../lambda/adapters/sqs/send-batch.ts';
+import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import { MAX_RECEIVES } from '../../../lambda/contract.ts';
+import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { Clock, Invocation } from '../../../lambda/core/ports.ts';
-import { milliseconds, plus } from '../../../lambda/core/time.ts';
-import type { ReceiveParts } from '../../../lambda/function-parts.ts';
+import { type EpochMs, milliseconds, plus, toIso } from '../../../lambda/core/time.ts';
+import type { ConsumeParts, ReceiveParts } from '../../../lambda/function-parts.ts';
 import { createStore } from '../../../packages/local/dynamodb/embedded/store.ts';
 import { toApiEvent } from '../../support/api-event.ts';
 import { CONFIG } from '../../support/config.ts';
@@ -27,7 +30,9 @@ const REQUEST = milliseconds(10);
 
 /** The construct's defaults. */
 const SETTINGS = { ...CONFIG, retryAfterSeconds: 60 };
-const [WORKERS, RECEIVE_TIMEOUT_MS, WORK_TIMEOUT_MS, VISIBILITY_MS] = [50, 10_000, 120_000, 720_000];
+const [WORKERS, RECEIVE_TIMEOUT_MS] = [50, 10_000];
+const EVENTS = { url: SETTINGS.eventsQueueUrl, timeoutMs: 120_000, maxReceives: MAX_RECEIVES.events };
+const OUTBOX = { url: SETTINGS.outboxQueueUrl, timeoutMs: 30_000, maxReceives: MAX_RECEIVES.consumer };
 
 export interface Delivery {
   readonly id: string;
@@ -43,6 +48,8 @@ export interface Scenario {
   readonly deliveries: readonly Delivery[];
   /** Called once for each function instance, because instances share no memory. */
   readonly sources: (clock: Clock) => Sources;
+  /** If set, each delivery is instead a message of the outbox queue, and the workers run this consumer. */
+  readonly consumer?: (clock: Clock) => Consumer;
   readonly workers?: number;
   /** Each message goes to a random idle instance, and another one starts when all are busy. @default 5 */
   readonly warmInstances?: number;
@@ -70,6 +77,8 @@ export interface Simulation {
 /** @throws If an event is parked, lost or processed twice. */
 export async function simulate(checkout: Checkout, seed: number, scenario: Scenario): Promise<Simulation> {
   const { deliveries, workers = WORKERS, warmInstances = 5, pausedUntilMs, maxLateMs = 0, overheadMs = 10 } = scenario;
+  const { consumer } = scenario;
+  const { url, timeoutMs, maxReceives } = consumer === undefined ? EVENTS : OUTBOX;
   const clock = createSimulatedTime(T0);
   const [random, pick, late] = [seededRandom(seed), seededRandom(seed + 1), seededRandom(seed + 2)];
   const store = createStore({ now: clock.now });
@@ -85,7 +94,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   function serveSqs(input: SendMessageRequest & SendMessageBatchRequest & ChangeMessageVisibilityRequest): object {
     const { QueueUrl, ReceiptHandle, VisibilityTimeout = 0, Entries } = input;
     sqsRequests += 1;
-    if (QueueUrl !== SETTINGS.eventsQueueUrl) problems.push(`a message was sent to ${QueueUrl}`);
+    if (QueueUrl !== url) problems.push(`a message was sent to ${QueueUrl}`);
     else if (ReceiptHandle !== undefined) hiddenUntilMs.set(ReceiptHandle, clock.now() + VisibilityTimeout * 1000);
     else for (const entry of Entries ?? [input]) queue.send(entry);
     wake();
@@ -97,17 +106,19 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     return store.run(command.constructor.name.replace(/Command$/, ''), command.input);
   }
 
+  function record(id: string, { kind }: EventOutcome): void {
+    if (kind !== 'processed') return;
+    if (processedAtMs.has(id)) problems.push(`${id} was processed twice`);
+    processedAtMs.set(id, clock.now() - T0);
+  }
+
   const { objects } = createMemoryBodies();
   const createParts = (): ReceiveParts => ({
     sources: scenario.sources(clock),
     clock,
     chance: { token: () => `token-${++tokens}`, random },
     telemetry: {
-      eventEnded({ eventId }, { kind }) {
-        if (kind !== 'processed') return;
-        if (processedAtMs.has(eventId)) problems.push(`${eventId} was processed twice`);
-        processedAtMs.set(eventId, clock.now() - T0);
-      },
+      eventEnded: ({ eventId }, outcome) => record(eventId, outcome),
       deliveryRejected: () => void problems.push('a delivery was rejected'),
       attemptMeasured() {},
       warn() {},
@@ -127,15 +138,26 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     signal: new AbortController().signal,
   });
   const receive = checkout.createReceiveFunction(SETTINGS, createParts());
-  const startInstance = (): ReturnType<Checkout['createWorkFunction']> =>
-    checkout.createWorkFunction(SETTINGS, createParts());
+  function startInstance(): ReturnType<Checkout['createWorkFunction']> {
+    const parts = createParts();
+    if (consumer === undefined) return checkout.createWorkFunction(SETTINGS, parts);
+    const telemetry: ConsumeParts['telemetry'] = {
+      ...parts.telemetry,
+      messageEnded: ({ id }, outcome) => record(id, outcome),
+    };
+    return checkout.createConsumeFunction(SETTINGS, { ...parts, telemetry, consumer: consumer(clock) });
+  }
   const idle = Array.from({ length: warmInstances }, startInstance);
   let busy = 0;
 
   async function deliverAll(): Promise<void> {
     for (const delivery of deliveries) {
       if (T0 + delivery.atMs > clock.now()) await clock.sleep(milliseconds(T0 + delivery.atMs - clock.now()));
-      void receive(sign(delivery, clock.now()), invocation(RECEIVE_TIMEOUT_MS)).then(() => {
+      const accepted =
+        consumer === undefined
+          ? receive(sign(delivery, clock.now()), invocation(RECEIVE_TIMEOUT_MS))
+          : Promise.resolve(queue.send(toOutboxMessage(delivery, clock.now())));
+      void accepted.then(() => {
         responses += 1;
         wake();
       });
@@ -145,15 +167,15 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   async function invoke(message: Message): Promise<void> {
     busy += 1;
     const [work = startInstance()] = idle.splice(Math.floor(pick() * idle.length), 1);
-    hiddenUntilMs.set(message.id, clock.now() + VISIBILITY_MS);
+    hiddenUntilMs.set(message.id, clock.now() + 6 * timeoutMs);
     const second = Math.floor(clock.now() / 1000);
     if (message.receives > 1 || message.request.MessageBody?.includes('"lineage"'))
       returnsBySecond.set(second, (returnsBySecond.get(second) ?? 0) + 1);
     await clock.sleep(milliseconds(overheadMs));
-    const { batchItemFailures } = await work({ Records: [toRecord(message)] }, invocation(WORK_TIMEOUT_MS));
+    const { batchItemFailures } = await work({ Records: [toRecord(message)] }, invocation(timeoutMs));
     const isKept = batchItemFailures.length > 0;
     sqsRequests += isKept ? 1 : 2;
-    if (isKept && message.receives < MAX_RECEIVES.events) queue.hide(message, hiddenUntilMs.get(message.id) ?? 0);
+    if (isKept && message.receives < maxReceives) queue.hide(message, hiddenUntilMs.get(message.id) ?? 0);
     else queue.delete(message);
     hiddenUntilMs.delete(message.id);
     idle.push(work);
@@ -188,6 +210,11 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   const peakReturns = Math.max(0, ...returnsBySecond.values());
   return { processedAtMs, dynamodbRequests, sqsRequests, peakInFlight: queue.peakInFlight(), peakReturns };
 }
+
+const toOutboxMessage = ({ id }: Delivery, now: EpochMs): Message['request'] => ({
+  MessageBody: '{}',
+  MessageAttributes: textAttributes({ id, topic: 'receipt.requested', createdAt: toIso(now) }),
+});
 
 /** Builds a Standard Webhooks delivery. */
 function sign({ id, tenant = 'only', source = 'shop' }: Delivery, nowMs: number): object {
