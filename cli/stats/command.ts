@@ -43,7 +43,7 @@ Columns:
   Rejected    invalid requests, such as a wrong signature
 
 A repair has its own row, and its duplicates are not dedup hits. "Other sources" is the rest of the total,
-such as requests to an unknown source.
+such as the events of a source that was removed.
 
 CloudWatch metrics can lag by about two minutes. Waiting and parked events and messages are counted now,
 whatever the period. Parked ones are counted for all sources together.
