@@ -7,7 +7,7 @@ import type { EventServices } from '../records/event-services.ts';
 import { type KnownEvent, summaryOf } from '../records/event-summary.ts';
 import { findByIdPart } from '../records/find-by-id-part.ts';
 import { type EventQuery, listEvents } from '../records/list-events.ts';
-import { withConsumerStatus } from '../records/messages.ts';
+import { withConsumerStatus, withMessageStatus } from '../records/messages.ts';
 import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
 import { resolveType } from '../records/resolve-type.ts';
 import { matches } from '../records/search-history.ts';
@@ -50,9 +50,10 @@ export async function searchEvents(
     if (history !== undefined) await requireOneTag(history, tag);
     found.push(...(await searchByIdPart(services, withoutResidue(q), filter)));
   }
+  const matching = found.flatMap((event) => (event !== undefined && matches(event, filter) ? [event] : []));
   const byId = await withConsumerStatus(
     services,
-    found.flatMap((event) => (event !== undefined && matches(event, filter) ? [summaryOf(event)] : [])),
+    (await withMessageStatus(services, matching, filter.messageStatus)).map(summaryOf),
   );
   const byTag = tagged?.events.filter(({ key }) => !byId.some((event) => event.key === key)) ?? [];
   return { events: filter.cursor === undefined ? [...byId, ...byTag] : byTag, cursor: tagged?.cursor };

@@ -69,6 +69,7 @@ export async function checkWaiting(
   return [
     ...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]),
     ...checkStopped(parked),
+    ...(backlog.messages === undefined ? [] : [checkMessages(backlog.messages, now)]),
     ...slotWaits.map((each) => checkSlots(each, now)),
     ...(await checkDatabase(sample, recentStart)),
   ];
@@ -86,6 +87,16 @@ function checkStopped(parked: readonly InboxRecord[]): readonly Finding[] {
       `at least ${plural(length, 'repair')} parked as stopped. If the repair was wrong, run: ${discard}`,
     );
   });
+}
+
+/** Their events are processed, so no finding about events shows them. */
+function checkMessages(state: SourceBacklog, now: EpochMs): Finding {
+  const name = 'outbox messages';
+  const waiting = describeWait(state, now, 'message');
+  // The latest error is a planned wait only if no sampled message has failed.
+  if (state.latestError?.name === PLANNED_WAIT) return ok(name, waiting);
+  const advice = `See their events with: ${suggestInResult('events list --message-status failed')}`;
+  return warn(name, [waiting, describeLatestError(state) ?? [], advice].flat().join('. '));
 }
 
 /** Waiting for a slot is intended, unless it lasts so long that events are parked. */

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { eventNameOf, withEventArguments, withOptionalEventArguments } from '../records/event-arguments.ts';
+import { MESSAGE_STATUSES } from '../records/messages.ts';
 import { withAuditOptions } from '../toolkit/audit-options.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
 import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
@@ -27,6 +28,11 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .summary('list events, newest first')
     .description('Lists events with their status and tags, newest first. Payloads are not read.')
     .addOption(statusOption())
+    .addOption(
+      new Option('--message-status <status>', 'only events with an outbox message in this status').choices(
+        MESSAGE_STATUSES,
+      ),
+    )
     .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LIMIT), 50)
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
@@ -97,6 +103,7 @@ ${EXIT_CODES}
 Examples:
   npx oncehook events list --tag cus_7
   npx oncehook events list --source stripe --type 'invoice.*' --status failed --last 24h
+  npx oncehook events list --message-status failed
   npx oncehook events list --release 3f9a1c --last 7d`;
 
 const SHOW_HELP = `

@@ -3,7 +3,7 @@ import { type DurationMs, days, plus } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import type { Terminal } from '../base/ports.ts';
-import type { HistoryServices } from '../records/event-services.ts';
+import { type EventServices, requireHistory } from '../records/event-services.ts';
 import { EVENT_STATUSES } from '../records/event-summary.ts';
 import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
 import { resolveType } from '../records/resolve-type.ts';
@@ -58,11 +58,11 @@ export const hasFilter = ({ source, type, status, tag, last, from, to }: FilterO
 /** @throws UserError for an unknown source, a list of tags or types, or a period that ends before it starts. */
 export async function filterOf(
   options: FilterOptions,
-  services: HistoryServices,
+  services: EventServices,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<EventFilter> {
-  const { deployment, clock, history } = services;
-  const { source, status, last, to, release, appliedAfter, appliedBefore } = options;
+  const { deployment, clock } = services;
+  const { source, status, messageStatus, last, to, release, appliedAfter, appliedBefore } = options;
   requireSourceName(deployment, source);
   const from = last === undefined ? options.from : plus(clock.now(), -last);
   if (from !== undefined && to !== undefined && from > to) {
@@ -71,9 +71,9 @@ export async function filterOf(
   if (appliedAfter !== undefined && appliedBefore !== undefined && appliedAfter > appliedBefore) {
     throw new UserError('The period ends before it starts. Check --applied-after and --applied-before.');
   }
-  const tag = options.tag === undefined ? undefined : await resolveTag(history, options.tag);
-  if (tag !== undefined) await requireOneTag(history, tag);
+  const tag = options.tag === undefined ? undefined : await resolveTag(requireHistory(services).history, options.tag);
+  if (tag !== undefined) await requireOneTag(requireHistory(services).history, tag);
   const type = await resolveType(services, { ...options, from });
   if (tag !== undefined) terminal.note(TAG_CAVEAT);
-  return { source, type, status, tag, from, to, release, appliedAfter, appliedBefore };
+  return { source, type, status, messageStatus, tag, from, to, release, appliedAfter, appliedBefore };
 }

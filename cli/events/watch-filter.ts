@@ -30,6 +30,7 @@ export function watchFilter(
     source: filter.source,
     type: filter.type,
     status: status === undefined ? filter.status : undefined,
+    'message status': filter.messageStatus,
     tag: filter.tag,
     release: filter.release,
     'time of receipt': filter.from ?? filter.to,

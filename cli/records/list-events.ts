@@ -3,7 +3,7 @@ import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda
 import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
 import { type EventSummary, summaryOf } from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
-import { withConsumerStatus } from './messages.ts';
+import { withConsumerStatus, withMessageStatus } from './messages.ts';
 import { type EventFilter, matches, searchHistory, searchLegacy } from './search-history.ts';
 import { newestFirst } from './shown-time.ts';
 
@@ -34,7 +34,8 @@ export async function listEvents(services: EventServices, query: EventQuery): Pr
 
 async function listFromHistory(services: HistoryServices, query: EventQuery, limit: number): Promise<EventPage> {
   const isFiltered =
-    (query.source ?? query.type ?? query.status) !== undefined || !matchesApplication(undefined, query);
+    (query.source ?? query.type ?? query.status ?? query.messageStatus) !== undefined ||
+    !matchesApplication(undefined, query);
   const pageSize = isFiltered ? MAX_KEYS_AT_ONCE : Math.min(limit, MAX_KEYS_AT_ONCE);
   const events: EventSummary[] = [];
   let examined = 0;
@@ -51,9 +52,10 @@ async function listFromHistory(services: HistoryServices, query: EventQuery, lim
 async function listFromInbox({ inbox }: EventServices, query: EventQuery, limit: number): Promise<EventPage> {
   if (query.tag !== undefined) return { events: [], cursor: undefined };
   const { rows, lastKey } = await inbox.scanPage(query.cursor, MAX_EXAMINED);
-  const found = eventRows(rows)
+  const matching = eventRows(rows)
     .map((row) => ({ record: undefined, inbox: row }))
     .filter((event) => matches(event, query));
+  const found = await withMessageStatus({ inbox }, matching, query.messageStatus);
   const events = found.slice(0, limit).map(summaryOf);
   return { events: newestFirst(events), cursor: found.length > limit ? events.at(-1)?.key : lastKey };
 }

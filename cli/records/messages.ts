@@ -5,7 +5,32 @@ import { ifJson } from '../base/invocation.ts';
 import { suggest } from '../base/suggest.ts';
 import type { EventMessage } from '../base/views.ts';
 import type { EventServices } from './event-services.ts';
-import type { EventDetail, EventSummary } from './event-summary.ts';
+import { type EventDetail, type EventSummary, type KnownEvent, summaryOf } from './event-summary.ts';
+
+/** The statuses that a list shows for a message. It is `emitted` until the consumer has a row for it. */
+export const MESSAGE_STATUSES = ['emitted', 'claimed', 'failed', 'parked', 'discarded', 'cleared', 'consumed'] as const;
+export type MessageStatus = (typeof MESSAGE_STATUSES)[number];
+
+/** The status of a message, given the consumer's inbox row. A held message reads `parked`, because `dlq` acts on it. */
+export function messageStatusOf(record: InboxRecord | undefined): MessageStatus {
+  if (record === undefined) return 'emitted';
+  const { status, hold, isDiscarded } = record.row;
+  if (isDiscarded === true) return 'discarded';
+  if (hold !== undefined) return 'parked';
+  return status === 'processed' || status === 'superseded' ? 'consumed' : status;
+}
+
+/** Keeps the events that have a message with this status, with one request per 100 messages. */
+export async function withMessageStatus<Event extends KnownEvent>(
+  services: Pick<EventServices, 'inbox'>,
+  events: readonly Event[],
+  status: MessageStatus | undefined,
+): Promise<readonly Event[]> {
+  if (status === undefined) return events;
+  const idsOf = (event: KnownEvent): readonly string[] => summaryOf(event).messages?.map(({ id }) => id) ?? [];
+  const rows = await readConsumerRows(services, events.flatMap(idsOf));
+  return events.filter((event) => idsOf(event).some((id) => messageStatusOf(rows.get(id)) === status));
+}
 
 /** Reads the consumer's inbox rows, by message ID. A message that the consumer has not claimed has none. */
 export async function readConsumerRows(
@@ -37,12 +62,11 @@ export async function withConsumerStatus<Event extends EventSummary>(
     messages: event.messages?.map((message) => {
       const record = rows.get(message.id);
       if (record === undefined) return message;
-      const { status, lastError } = record.row;
       return {
         ...message,
-        status: status === 'processed' ? 'consumed' : status,
+        status: messageStatusOf(record),
         at: record.processedAt ?? record.lastError?.at,
-        lastError: event.payload === 'erased' ? undefined : lastError,
+        lastError: event.payload === 'erased' ? undefined : record.row.lastError,
       };
     }),
   }));

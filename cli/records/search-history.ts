@@ -9,7 +9,7 @@ import {
   type Timeline,
 } from '../../lambda/core/history/timeline.ts';
 import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { eventOfMessage, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
@@ -28,6 +28,7 @@ import {
   statusOf,
 } from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
+import { type MessageStatus, withMessageStatus } from './messages.ts';
 
 /** An event must match every field that is set. */
 export interface EventFilter extends ApplicationFilter {
@@ -35,6 +36,8 @@ export interface EventFilter extends ApplicationFilter {
   /** Exact, or a wildcard such as `invoice.*`. */
   readonly type?: string | undefined;
   readonly status?: EventStatus | undefined;
+  /** The status of one of its messages. A search applies it, but {@link matches} does not. */
+  readonly messageStatus?: MessageStatus | undefined;
   readonly tag?: string | undefined;
   /** Earliest receipt, inclusive. */
   readonly from?: EpochMs | undefined;
@@ -71,8 +74,7 @@ export interface HistoryPage {
 export async function* searchHistory(services: HistoryServices, search: HistorySearch): AsyncIterable<HistoryPage> {
   const { source, tag, pageSize = MAX_KEYS_AT_ONCE } = search;
   if (tag === '' || Buffer.byteLength(tag ?? '') > MAX_TAG_BYTES) return;
-  const isFailedFilter = search.status === 'failed' && (tag ?? search.bodyId) === undefined;
-  const candidates = isFailedFilter ? await failedEntries(services) : undefined;
+  const candidates = (tag ?? search.bodyId) === undefined ? await attentionEntries(services, search) : undefined;
   let { cursor } = search;
   do {
     const found = candidates ?? (await readIndex(services, { ...search, cursor }, pageSize + 1));
@@ -82,7 +84,8 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
     const wanted = page.filter(({ key }) => source === undefined || key.startsWith(inboxKey(source, '')));
     const events = await readEvents(services, wanted);
     for (const event of events) search.onRead?.(event);
-    yield { events: events.filter((event) => matches(event, search)), cursor };
+    const matching = events.filter((event) => matches(event, search));
+    yield { events: await withMessageStatus(services, matching, search.messageStatus), cursor };
   } while (cursor !== undefined);
 }
 
@@ -182,20 +185,41 @@ async function readEvents(
 }
 
 /**
- * Finds failed events through the inbox's attention index. While failed events are rare, that is cheaper than reading
- * history's time index.
+ * Finds failed events, or the events of failed or parked messages, through the inbox's attention index. While those are
+ * rare, that is cheaper than reading history's time index.
  *
- * @returns `undefined` if there are too many, or if history has no record under an inbox row's key, as happens when the
- * row was created under an earlier event ID rule.
+ * @returns `undefined` for another filter, if there are too many, or if history has no record under an inbox row's key,
+ * as happens when the row was created under an earlier event ID rule.
  */
-async function failedEntries({ inbox, history }: HistoryServices): Promise<readonly IndexEntry[] | undefined> {
-  const rowKeys = await inbox.attentionKeys('failed', MAX_KEYS_AT_ONCE);
-  if (rowKeys === undefined) return undefined;
-  const keys = rowKeys.filter((key) => !isOwnSource(splitKey(key).source));
-  const records = await history.readMany(keys);
+async function attentionEntries(
+  services: HistoryServices,
+  filter: EventFilter,
+): Promise<readonly IndexEntry[] | undefined> {
+  const keys = await attentionKeysFor(services, filter);
+  if (keys === undefined) return undefined;
+  const records = await services.history.readMany(keys);
   if (records.size < keys.length) return undefined;
   return [...records.values()].map(({ key, receivedAt, itemIndex }) => ({
     key,
     position: indexKeysOf('other', key, receivedAt, itemIndex).position,
   }));
+}
+
+async function attentionKeysFor(
+  { inbox }: HistoryServices,
+  { status, messageStatus }: EventFilter,
+): Promise<readonly string[] | undefined> {
+  if (status === 'failed')
+    return (await inbox.attentionKeys('failed', MAX_KEYS_AT_ONCE))?.filter((key) => !isOwnSource(splitKey(key).source));
+  if (messageStatus !== 'failed' && messageStatus !== 'parked') return undefined;
+  // A message that an operator has parked is indexed as failed until it returns to the consumer.
+  const lists = await Promise.all([
+    inbox.attentionKeys('failed', Infinity),
+    messageStatus === 'parked' ? inbox.attentionKeys('parked', Infinity) : [],
+  ]);
+  if (lists.includes(undefined)) return undefined;
+  const messages = lists.flatMap((keys = []) => keys.map(splitKey)).filter(({ source }) => source === OUTBOX_SOURCE);
+  const keys = [...new Set(messages.map(({ eventId }) => eventOfMessage(eventId)))];
+  // The row of a message with a very long ID has a hash in its key, and so names no event.
+  return keys.length > MAX_KEYS_AT_ONCE || keys.includes('') ? undefined : keys;
 }

@@ -18,6 +18,7 @@ import type { Backlog, SourceBacklog } from '../base/views.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
+import { messageStatusOf } from './messages.ts';
 import { describeError, isWaiting } from './shown-status.ts';
 
 /**
@@ -78,7 +79,8 @@ async function countMessages(
   keys: readonly string[],
   isCapped: boolean,
 ): Promise<SourceBacklog | undefined> {
-  const sample = await readWaiting({ ...services, history: undefined }, keys.slice(0, SAMPLED_FAILED));
+  const read = await readWaiting({ ...services, history: undefined }, keys.slice(0, SAMPLED_FAILED));
+  const sample = read.filter(({ inbox }) => messageStatusOf(inbox) !== 'parked');
   const unread = Math.max(0, keys.length - SAMPLED_FAILED);
   const count = sample.length + unread;
   if (count === 0) return undefined;

@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { oneLine } from '../../../lambda/core/user-error.ts';
 import { MAX_SAMPLE_DELIVERIES, PERIODS, type Period } from '../../base/views.ts';
 import { EVENT_STATUSES } from '../../records/event-summary.ts';
+import { MESSAGE_STATUSES } from '../../records/messages.ts';
 import { parseName, parseTime, parseType } from '../../toolkit/filter-values.ts';
 
 /** Longer than any provider's ID, and short enough for a DynamoDB key. */
@@ -47,6 +48,7 @@ export const SEARCH = v.pipe(
       type: v.exactOptional(filter(parseType)),
       release: v.exactOptional(filter(parseName)),
       status: v.exactOptional(v.picklist(EVENT_STATUSES, `use one of ${EVENT_STATUSES.join(', ')}`)),
+      messageStatus: v.exactOptional(v.picklist(MESSAGE_STATUSES, `use one of ${MESSAGE_STATUSES.join(', ')}`)),
       from: v.exactOptional(filter((given) => parseTime(given).first)),
       to: v.exactOptional(filter((given) => parseTime(given).last)),
       cursor: v.exactOptional(v.string()),
