@@ -52,7 +52,7 @@ export async function* selectWaiting(services: HistoryServices, given: EventFilt
  */
 export function obstacleOf(event: KnownEvent, use: 'preview' | 'result' = 'result'): string | undefined {
   const status = statusOf(event);
-  if (event.inbox?.row.source === OUTBOX_SOURCE) return 'it is an outbox message, which only the consumer retries';
+  if (event.inbox?.row.source === OUTBOX_SOURCE) return 'it is an outbox message. Name its event, and add --messages';
   if (status === 'parked') {
     const redrive = suggestRedrive(summaryOf(event));
     return `it is parked. To retry it, use: ${use === 'result' ? ifJson('oncehook dlq redrive', redrive) : redrive}`;

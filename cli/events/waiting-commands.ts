@@ -8,20 +8,30 @@ import {
   requireNamedEvent,
   withOptionalEventArguments,
 } from '../records/event-arguments.ts';
-import { type HistoryServices, openEventServices } from '../records/event-services.ts';
+import { type EventServices, type HistoryServices, openEventServices } from '../records/event-services.ts';
 import type { KnownEvent } from '../records/event-summary.ts';
 import { requireAuditInfo } from '../toolkit/confirm.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
 import { openTarget, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { DEFAULT_RATE } from '../toolkit/pace.ts';
 import { type BulkOptions, type BulkPlan, type Candidate, previewAndRun, selectionOf } from './bulk.ts';
+import {
+  createParkMessage,
+  createRetryMessage,
+  type MessageAction,
+  type MessageCommand,
+  requireMessageControl,
+} from './control-messages.ts';
 import { createPark, createRetry, openControl } from './control-waiting.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
+import { actOnMessages } from './message-commands.ts';
+import { noteLeftOut, type Subject, selectMessages } from './select-messages.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
 import { watchFilter } from './watch-filter.ts';
 
 interface WaitingOptions extends FilterOptions, BulkOptions {
   readonly all?: true;
+  readonly messages?: true;
 }
 
 const NO_LONGER_WAITING = 'No longer waiting';
@@ -38,7 +48,8 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         new Option('--status <status>', 'accepted as in `events list`; only failed events wait').choices(['failed']),
       )
       .option('--all', 'all waiting events')
-      .option('--limit <n>', 'maximum number of events', wholeNumber(1, 100_000_000))
+      .addOption(new Option('--messages', `${name} the events' unfinished outbox messages instead`).conflicts('status'))
+      .option('--limit <n>', 'maximum number of events or messages', wholeNumber(1, 100_000_000))
       .option('--yes', 'skip the confirmation');
 
   add('retry')
@@ -48,13 +59,17 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .addHelpText('after', RETRY_HELP)
     .action(async (first: Argument, second: Argument, options: WaitingOptions) => {
       const name = eventNameOf(first, second);
-      const services = await open('retry', name, options, context);
+      const opened = await open('retry', name, options, context);
+      if (options.messages === true)
+        return end(await controlMessages('retry', createRetryMessage(opened), opened, name, options, context));
+      const services = await openControl(opened, 'retry');
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note(`The worker is paused, so the attempts will run after: ${suggest('resume')}`);
       const selected = await select(services, name, options, context);
       const act = createRetry(services);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
       end(await previewAndRun({ verb: 'Retry', kind: 'queued', ...selected, act, missed }, options, context));
+      await noteLeftOut('retry', services, selected.subject, context.terminal);
     });
 
   add('park')
@@ -74,12 +89,18 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
         requireAuditInfo(decision);
         const name = eventNameOf(first, second);
-        const services = await open('park', name, options, context);
+        const opened = await open('park', name, options, context);
+        if (options.messages === true)
+          return end(
+            await controlMessages('park', createParkMessage(opened, decision), opened, name, options, context),
+          );
+        const services = await openControl(opened, 'park');
         const selected = await select(services, name, options, context);
         const act = createPark(services, decision);
         // A missed event may have been in the middle of an attempt, and can fail again.
         const missed = { why: NO_LONGER_WAITING };
         end(await previewAndRun({ verb: 'Park', kind: 'parked', ...selected, act, missed }, options, context));
+        await noteLeftOut('park', services, selected.subject, context.terminal);
       },
     );
 }
@@ -89,11 +110,28 @@ async function open(
   name: EventName | undefined,
   options: WaitingOptions,
   context: Context,
-): Promise<HistoryServices> {
+): Promise<EventServices> {
   if ((name !== undefined) === (hasFilter(options) || options.all === true)) {
     throw new UserError(`Select the events to ${command} with either an event ID, filters such as --source, or --all.`);
   }
-  return openControl(await openEventServices(await openTarget(options, context), context.clock), command);
+  return openEventServices(await openTarget(options, context), context.clock);
+}
+
+async function controlMessages(
+  command: MessageCommand,
+  act: MessageAction,
+  services: EventServices,
+  name: EventName | undefined,
+  options: WaitingOptions,
+  context: Context,
+): Promise<ExitCode> {
+  await requireMessageControl(services, command);
+  const subject =
+    name === undefined
+      ? { filter: await filterOf(options, services, context.terminal) }
+      : { event: await requireNamedEvent(services, name) };
+  const messages = await selectMessages(command, services, subject, context.terminal);
+  return actOnMessages(command, messages, act, options, context);
 }
 
 async function select(
@@ -101,18 +139,17 @@ async function select(
   name: EventName | undefined,
   options: WaitingOptions,
   { terminal }: Context,
-): Promise<Pick<BulkPlan<KnownEvent>, 'selection' | 'explainNoMatch'>> {
+): Promise<Pick<BulkPlan<KnownEvent>, 'selection' | 'explainNoMatch'> & { readonly subject: Subject }> {
   if (name !== undefined) {
     const event = await requireNamedEvent(services, name);
-    return { selection: () => [candidateOf(event)] };
+    return { selection: () => [candidateOf(event)], subject: { event } };
   }
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal), {
-    status: 'failed',
-  });
+  const given = await filterOf(options, services, terminal);
+  const { filter, explainNoMatch } = watchFilter(services, given, { status: 'failed' });
   const selection = selectionOf(filter, async function* (each) {
     for await (const event of selectWaiting(services, each)) yield candidateOf(event);
   });
-  return { selection, explainNoMatch };
+  return { selection, explainNoMatch, subject: { filter: { ...given, status: undefined } } };
 }
 
 function candidateOf(event: KnownEvent): Candidate {
@@ -124,24 +161,29 @@ const EXIT_CODES = `
 Exit codes:
   0  success
   1  error
-  2  interrupted, or some events were skipped`;
+  2  interrupted, or some events or messages were skipped`;
 
 const RETRY_HELP = `
 The attempt runs only if the event is still waiting, so the command is safe to repeat. It does not count toward
 maxAttempts, and if it fails, the scheduled retries continue unchanged. It needs event history.
-Outbox messages are not included: they keep the consumer's schedule.
+With --messages, each failed message of the events and their repairs gets such an attempt when it next returns to
+the consumer, usually within five minutes. That works without history, except for --tag.
 ${EXIT_CODES}
 
 Examples:
   npx oncehook events retry --all --stack Webhooks
   npx oncehook events retry --source stripe --last 2h --rate 5 --yes
-  npx oncehook events retry stripe evt_1PqZ`;
+  npx oncehook events retry stripe evt_1PqZ
+  npx oncehook events retry --messages --all`;
 
 const PARK_HELP = `
 An event whose attempt is running is skipped. A parked event stays parked until you redrive or replay it, or its
 provider delivers it again. The command needs event history and the policy in the output HistoryPayloadPolicyArn.
+With --messages, it stops the messages of the events and their repairs, also those that have had no attempt, and needs
+no payload policy. Outbound webhooks and the messages of another reader cannot be stopped.
 ${EXIT_CODES}
 
 Examples:
   npx oncehook events park stripe evt_1PqZ --reason 'customer was deleted' --stack Webhooks
-  npx oncehook events park --source stripe --type 'invoice.*' --yes`;
+  npx oncehook events park --source stripe --type 'invoice.*' --yes
+  npx oncehook events park --messages --tag cus_7 --reason 'deletion request 4711'`;

@@ -1,0 +1,166 @@
+/**
+ * Finds the outbox messages that the consumer has not finished. There are two ways to them, and each has a gap:
+ * - An event's inbox row lists the messages of all its applications, including those that have had no attempt. The row
+ *   can expire before a message is finished.
+ * - The inbox's attention index lists the messages that have failed or are parked, however old their events are.
+ */
+import { mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
+import { consumerKey, eventOfMessage, OUTBOX_SOURCE, sourceOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
+import { once } from '../../lambda/core/once.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
+import { deployedWindow } from '../toolkit/deployed-window.ts';
+import type { EventServices } from './event-services.ts';
+import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
+import { keysOf, readRepairs, repairSourcesOf } from './find-repairs.ts';
+import { type MessageStatus, messageStatusOf, readConsumerRows } from './messages.ts';
+import { type EventFilter, matches, searchHistory } from './search-history.ts';
+
+export interface UnfinishedMessage {
+  /** The outbox ID, or its hash if the ID is very long and its event is unknown. */
+  readonly id: string;
+  readonly topic: string;
+  readonly status: MessageStatus;
+  /** When its event was first applied or, if that is unknown, when the message was sent. */
+  readonly createdAt: EpochMs;
+  /** The consumer's row. It is absent until the message has had an attempt or has been parked. */
+  readonly inbox: InboxRecord | undefined;
+  /** Set if it has no row, but may have had one that expired: its event was first applied before the dedup window. */
+  readonly mayBeConsumed?: boolean;
+}
+
+/** The unfinished messages of these events. Repairs are not added. */
+export async function findMessagesOf(
+  services: EventServices,
+  events: readonly KnownEvent[],
+): Promise<readonly UnfinishedMessage[]> {
+  const keys = new Set(events.flatMap(keysOf));
+  const indexed = (await indexedKeys(services)).filter((key) => keys.has(eventKeyOf(key)));
+  return withIndexed(services, await createReadListed(services)(events), indexed);
+}
+
+/**
+ * The unfinished messages of the matching events. A filter on a source also covers its repairs.
+ *
+ * @param scope `all` searches history for messages that have had no attempt, which reads every matching event. With
+ * `attempted`, only a search by tag finds those.
+ */
+export async function findMatchingMessages(
+  services: EventServices,
+  filter: EventFilter,
+  scope: 'all' | 'attempted',
+): Promise<readonly UnfinishedMessage[]> {
+  const { history } = services;
+  const indexed = await indexedKeys(services);
+  const listed: UnfinishedMessage[] = [];
+  const hasHashedId = indexed.some((key) => eventKeyOf(key) === '');
+  if (history !== undefined && (scope === 'all' || filter.tag !== undefined || hasHashedId)) {
+    const readListed = createReadListed(services);
+    const repairs = filter.source === undefined ? [] : await repairSourcesOf(services);
+    for (const source of [filter.source, ...repairs.filter((each) => originalSource(each) === filter.source)]) {
+      for await (const { events } of searchHistory({ ...services, history }, { ...filter, source }))
+        listed.push(...(await readListed(events)));
+    }
+  }
+  return withIndexed(services, listed, await matchingKeys(services, indexed, filter));
+}
+
+/** The inbox keys of the failed and parked messages. */
+async function indexedKeys({ inbox }: EventServices): Promise<readonly string[]> {
+  const keys: string[] = [];
+  for (const status of ['failed', 'parked'] as const) {
+    for await (const page of inbox.attentionPages(status))
+      keys.push(...page.filter((key) => splitKey(key).source === OUTBOX_SOURCE));
+  }
+  return keys;
+}
+
+/** The key of the event in a consumer row's key. It is empty if that key has a hash. */
+const eventKeyOf = (key: string): string => eventOfMessage(splitKey(key).eventId);
+
+async function matchingKeys(
+  services: EventServices,
+  keys: readonly string[],
+  { source, onRead: _, ...rest }: EventFilter,
+): Promise<readonly string[]> {
+  const ofSource = keys.filter((key) => {
+    const own = sourceOfMessage(splitKey(key).eventId);
+    return source === undefined || source === own || source === originalSource(own);
+  });
+  if (Object.values(rest).every((value) => value === undefined)) return ofSource;
+  const events = await readRepairs(
+    services,
+    ofSource.map(eventKeyOf).filter((key) => key !== ''),
+  );
+  return ofSource.filter((key) => {
+    const event = events.get(eventKeyOf(key));
+    return event !== undefined && matches(event, rest);
+  });
+}
+
+/** Returns the function that reads the unfinished messages which the rows of some events list. */
+function createReadListed(
+  services: EventServices,
+): (events: readonly KnownEvent[]) => Promise<readonly UnfinishedMessage[]> {
+  const readWindow = once(async () => deployedWindow(await services.deployment.inspection()));
+  return async (events) => {
+    const now = services.clock.now();
+    const listed = events.flatMap((event) => (summaryOf(event).messages ?? []).map((each) => ({ ...each, event })));
+    const rows = await readConsumerRows(
+      services,
+      listed.map(({ id }) => id),
+    );
+    const found: UnfinishedMessage[] = [];
+    for (const { id, topic, event } of listed) {
+      const inbox = rows.get(id);
+      const commits = commitsOf(event);
+      const createdAt = commits[0] ?? now;
+      if (inbox !== undefined && !isExpired(inbox.row, now)) {
+        found.push({ id, topic, createdAt, status: messageStatusOf(inbox), inbox });
+        continue;
+      }
+      const window = await readWindow();
+      const isOld = (receivedAt: EpochMs): boolean =>
+        window === undefined || mayBeForgotten({ receivedAt }, now, window);
+      // The consumer never applies a message that is older than the window.
+      if (window !== undefined && commits.every(isOld)) continue;
+      found.push({ id, topic, createdAt, status: 'emitted', inbox: undefined, mayBeConsumed: isOld(createdAt) });
+    }
+    return found.filter(isUnfinished);
+  };
+}
+
+/** When each application of an event was committed, oldest first. */
+function commitsOf({ inbox }: KnownEvent): readonly EpochMs[] {
+  const times = [...(inbox?.history ?? []), { processedAt: inbox?.processedAt }];
+  return times.flatMap(({ processedAt }) => (processedAt === undefined ? [] : epochMs(Date.parse(processedAt))));
+}
+
+/** Adds the messages with these keys to `listed`. The result is oldest first, with the unattempted messages last. */
+async function withIndexed(
+  { inbox }: EventServices,
+  listed: readonly UnfinishedMessage[],
+  keys: readonly string[],
+): Promise<readonly UnfinishedMessage[]> {
+  const found = new Map(listed.map((message) => [consumerKey(message.id), message]));
+  const unread = [...new Set(keys)].filter((key) => !found.has(key));
+  for (let n = 0; n < unread.length; n += MAX_KEYS_AT_ONCE) {
+    for (const [key, each] of await inbox.readMany(unread.slice(n, n + MAX_KEYS_AT_ONCE))) {
+      if (each.kind !== 'row') continue;
+      const { eventId: id, type: topic, receivedAt: createdAt } = each.record.row;
+      found.set(key, { id, topic, createdAt, status: messageStatusOf(each.record), inbox: each.record });
+    }
+  }
+  const rank = ({ inbox }: UnfinishedMessage): number => Number(inbox === undefined);
+  return [...found.values()].filter(isUnfinished).sort((a, b) => rank(a) - rank(b) || a.createdAt - b.createdAt);
+}
+
+const isUnfinished = ({ status }: UnfinishedMessage): boolean => status !== 'consumed' && status !== 'discarded';
+
+/** Says why the stack's messages cannot be controlled, or `undefined` if its consumer reads them. */
+export async function describeOtherReader({ deployment }: EventServices): Promise<string | undefined> {
+  if (deployment.hasDeliveries) return 'they are sent as outbound webhooks';
+  return (await deployment.hasConsumer()) === false ? 'there is no consumer, and another reader takes them' : undefined;
+}

@@ -1,0 +1,232 @@
+import { describe, expect, it } from 'vitest';
+import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { aMailer, mail } from './a-mailer.ts';
+
+/** The mail API is down, and the receipts of `a1` for `cus_a` and `b1` for `cus_b` have failed. */
+async function anOutage(options = {}) {
+  const m = await aMailer(options);
+  m.api.fail();
+  await m.payAs('cus_a', 'a1');
+  await m.payAs('cus_b', 'b1');
+  await m.consume();
+  const idsOf = async (line: string) => (await m.json(`${line} --messages --yes`)).map(({ id }) => id);
+  return {
+    ...m,
+    park: (flags: string) => idsOf(`events park ${flags}`),
+    retry: (flags: string) => idsOf(`events retry ${flags}`),
+  };
+}
+
+describe('events park --messages', () => {
+  it.each(['--tag cus_a', 'a1', 'ledger a1'])('stops the message that %s selects, and no other', async (selection) => {
+    const { park, api, pass, inQueue, json } = await anOutage();
+
+    expect(await park(selection)).toEqual(['ledger#a1#1']);
+    expect(await json('events list --message-status parked')).toMatchObject([{ eventId: 'a1' }]);
+    api.recover();
+    await pass(10);
+
+    expect([api.sent, inQueue('outboxDlq')]).toEqual([['ledger#b1#1'], ['ledger#a1#1']]);
+  });
+
+  it('holds the unattempted messages of a FIFO group before its head', async () => {
+    const { payAs, consume, park, api, pass } = await anOutage({ isFifo: true });
+    for (const id of ['a2', 'a3']) await payAs('cus_a', id);
+    await consume();
+
+    expect(await park('--source ledger')).toEqual(['ledger#a3#1', 'ledger#a2#1', 'ledger#b1#1', 'ledger#a1#1']);
+    api.recover();
+    await pass(10);
+
+    expect(api.sent).toEqual([]);
+  });
+
+  it.each(['--tag cus_a', '--source ledger --type paid', 'a1'])('covers repairs with %s', async (selection) => {
+    const { release, run, workAll, park } = await anOutage();
+    release('fixed', { on: { paid: mail('receipt') }, repairs: { fix: { paid: mail('apology') } } });
+    await run('events repair fix --release good --tag cus_a --yes');
+    await workAll();
+
+    expect(await park(selection)).toEqual(expect.arrayContaining(['repair:fix:ledger#a1#1', 'ledger#a1#1']));
+  });
+
+  it('covers the message of an application that a replay has replaced', async () => {
+    const { release, run, workAll, park } = await anOutage();
+    release('fixed', { on: { paid: mail('invoice') } });
+    await run('events replay ledger a1 --reason wrong --yes');
+    await workAll();
+
+    expect(await park('a1')).toEqual(['ledger#a1#2', 'ledger#a1#1']);
+  });
+
+  it("finds a failing message after its event's row has expired", async () => {
+    const { passDays, park } = await anOutage();
+    await passDays(15);
+
+    expect(await park('--tag cus_a')).toEqual(['ledger#a1#1']);
+  });
+
+  it('finds a failing message whose ID is too long for its key', async () => {
+    const { payAs, consume, park, retry } = await anOutage();
+    await payAs('cus_c', 'x'.repeat(250));
+    await consume();
+
+    expect(await retry('--source ledger')).toHaveLength(3);
+    expect(await park('--tag cus_c')).toEqual([`ledger#${'x'.repeat(250)}#1`]);
+  });
+
+  it('creates no row for the message of a repair that is older than the dedup window', async () => {
+    const { release, run, pass, passDays, api, park } = await anOutage();
+    release('fixed', { on: { paid: mail('receipt') }, repairs: { fix: { paid: mail('apology') } } });
+    await run('events repair fix --release good --yes');
+    api.recover();
+    await pass(10);
+    await passDays(15);
+
+    expect(await run('events park --messages --all --yes')).toMatchObject({ code: 0, printed: [] });
+    expect(await park('--tag cus_a')).toEqual([]);
+  });
+
+  it('exits with 2 for a replayed event whose message may have been consumed before the dedup window', async () => {
+    const { run, pass, clock, api, workAll } = await anOutage();
+    api.recover();
+    await pass(10);
+    for (const _ of [1, 2]) {
+      clock.advance(8 * 86_400_000);
+      await run('events replay ledger a1 --reason wrong --yes');
+      await workAll();
+    }
+
+    const { code, notes } = await run('events park --messages a1 --yes');
+
+    expect([code, notes]).toEqual([2, expect.stringContaining('Skipping 1 message: it cannot be stopped')]);
+  });
+
+  it('exits with 2 while an attempt is running, and parks the others', async () => {
+    const { api, payAs, consume, run } = await anOutage();
+    let during: Awaited<ReturnType<typeof run>> | undefined;
+    api.before = async () => {
+      during = await run('events park --messages --all --yes');
+    };
+    await payAs('cus_c', 'c1');
+    await consume();
+
+    expect(during).toMatchObject({ code: 2, printed: ['ledger#b1#1  parked', 'ledger#a1#1  parked'] });
+    expect(during?.notes).toContain('Skipping 1 message: an attempt is running');
+  });
+
+  it('exits with 2 if a message is consumed during the confirmation', async () => {
+    const { api, pass, operate } = await anOutage();
+    const operator = operate();
+    Object.assign(operator.context.terminal, {
+      isInteractive: true,
+      async ask() {
+        api.recover();
+        await pass(10);
+        return 'y';
+      },
+    });
+
+    expect(await operator.run('events', 'park', '--messages', 'a1')).toBe(2);
+    expect(operator.printed).toEqual(['ledger#a1#1  skipped: it was consumed before it could be stopped']);
+  });
+
+  it('changes nothing without a confirmation, and succeeds when it is repeated', async () => {
+    const { run, park } = await anOutage();
+
+    expect(await run('events park --messages --all')).toMatchObject({
+      code: 1,
+      notes: expect.stringContaining('Park 2 messages?'),
+    });
+    expect(await park('--all --limit 1')).toHaveLength(1);
+    expect(await park('--all')).toHaveLength(1);
+    expect(await run('events park --messages --all --yes')).toMatchObject({ code: 0, printed: [] });
+    expect((await run('doctor --no-probes')).printed.join('\n')).not.toContain('outbox messages');
+  });
+
+  it('explains a filter that matches no event', async () => {
+    const { run } = await anOutage();
+
+    expect((await run('events park --messages --tag cus_x')).notes).toContain('Nothing matches this tag');
+  });
+
+  it('works without history, and says what it did not check', async () => {
+    const { run } = await anOutage({ isOff: true });
+
+    const { printed, notes } = await run('events park --messages --source ledger --yes');
+
+    expect([printed.length, notes]).toEqual([2, expect.stringContaining('Not checked: messages that have had no')]);
+  });
+});
+
+describe('events retry --messages', () => {
+  it('sends the selected messages within five minutes, although their next attempt is later', async () => {
+    const { pass, api, retry } = await anOutage();
+    await pass(65);
+    api.recover();
+
+    expect(await retry('--tag cus_a')).toEqual(['ledger#a1#1']);
+    await pass(5);
+
+    expect(api.sent[0]).toBe('ledger#a1#1');
+  });
+
+  it('leaves a parked message, and says how to redrive it', async () => {
+    const { park, run } = await anOutage();
+    await park('a1');
+
+    const { code, printed, notes } = await run('events retry --messages --all --yes');
+
+    expect([code, printed]).toEqual([0, ['ledger#b1#1  queued']]);
+    expect(notes).toContain('npx oncehook dlq redrive --queue outbox --id ID --stack');
+  });
+});
+
+describe.each(['retry', 'park'])('events %s', (command) => {
+  it.each([
+    ['--all', '2 waiting outbox messages'],
+    ['--source ledger --status failed', '2 waiting outbox messages'],
+    ['--tag cus_a', '1 waiting outbox message'],
+  ])('%s counts the messages that it left out, and still succeeds', async (selection, count) => {
+    const { run } = await anOutage();
+
+    const { code, printed, notes } = await run(`events ${command} ${selection} --json --yes`);
+
+    expect([code, printed]).toEqual([0, []]);
+    expect(notes).toContain(`Left out: ${count}. To ${command} messages, add --messages.`);
+  });
+
+  it('keeps its exit code if the messages cannot be read', async () => {
+    const { run, deployment } = await anOutage();
+    deployment.hasConsumer = () => Promise.reject(new UserError('Access denied.'));
+
+    const { code, notes } = await run(`events ${command} --all`);
+
+    expect([code, notes]).toEqual([0, expect.stringContaining('were not checked: Access denied.')]);
+  });
+
+  it.each([
+    [{ hasDeliveries: true }, 'outbound webhooks'],
+    [{ hasConsumer: async () => false }, 'another reader'],
+  ])('says that it cannot stop the messages of a stack without a consumer (%#)', async (change, reader) => {
+    const { run, deployment, pay, stage } = await aMailer();
+    Object.assign(deployment, change);
+    await pay('e1');
+
+    const [withFlag, without] = [await run(`events ${command} --messages e1 --yes`), await run(`events ${command} e1`)];
+
+    expect([withFlag.code, withFlag.notes]).toEqual([1, expect.stringContaining(reader)]);
+    expect(without.notes).toMatch(new RegExp(`1 outbox message .* cannot be stopped, because .*${reader}`));
+    expect(await stage.items('inbox')).toHaveLength(1);
+  });
+
+  it('refuses --messages on a stack that release 0.4 deployed', async () => {
+    const { run, mapping } = await anOutage();
+    mapping.variables = { [WORKER_PROTOCOL.variable]: '1' };
+
+    const { code, notes } = await run(`events ${command} --messages --all --yes`);
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('deployed by an earlier release')]);
+  });
+});
