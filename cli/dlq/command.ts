@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../toolkit/context.ts';
-import { parseType } from '../toolkit/filter-values.ts';
+import { parseText, parseType } from '../toolkit/filter-values.ts';
 import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { type DiscardOptions, discard } from './discard.ts';
 import { type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
@@ -28,6 +28,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
     command
       .option('--source <source>', 'only messages of this source')
       .option('--type <type>', 'only this event type or topic', parseType)
+      .option('--tag <tag>', 'only events with this tag, or their outbox messages (needs history)', parseText)
       .option('--because <why>', 'only this reason, as shown by dlq list')
       .option('--max <n>', 'maximum number of messages', wholeNumber(1, MAX_MESSAGES));
   const choice = (command: Command) =>

@@ -14,7 +14,7 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
   verb: 'redrive' | 'discard',
   choice: Choice,
 ): readonly [choice: Choice, note: (terminal: Pick<Terminal, 'note'>) => void] {
-  const { queue, id, type, because, max, reason } = choice;
+  const { queue, id, type, tag, because, max, reason } = choice;
   const keys = new Set<string>();
   const onRepair: DlqChoice['onRepair'] = (deadLetter) => {
     if (id === undefined || matchesId(deadLetter, id)) keys.add(deadLetter.identity);
@@ -27,6 +27,7 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
         source,
         id,
         type,
+        tag,
         because,
         max,
         reason,

@@ -7,6 +7,7 @@ import { withHolds } from './held-in-inbox.ts';
 import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
 import { withHistory } from './parked-in-history.ts';
 import type { DlqName } from './read-dead-letter.ts';
+import { createTagFilter } from './select-by-tag.ts';
 import type { DlqFilter } from './select-messages.ts';
 
 export interface OpenDlq extends EventServices {
@@ -41,13 +42,14 @@ export async function openDlq(
   const deployment = await openTarget(options, context);
   const dlq = await deployment.queue(`${options.queue}Dlq`);
   const services = await openEventServices(deployment, context.clock);
+  const byTag = await createTagFilter(services, options, context.terminal);
   return {
     ...services,
     dlq,
     hold: (hide, work) =>
       holdDeadLetters(dlq, hide, context, (held, interruption) =>
         work(
-          withUnqueued(options.queue, held, services, { interruption, access, onDenied: context.terminal.note }),
+          byTag(withUnqueued(options.queue, held, services, { interruption, access, onDenied: context.terminal.note })),
           interruption,
         ),
       ),

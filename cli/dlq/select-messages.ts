@@ -33,6 +33,8 @@ export interface DlqFilter {
   readonly onRepair?: (deadLetter: DeadLetter) => void;
   /** An event's type, or the topic of an outbox message. */
   readonly type?: string;
+  /** A tag of the event, or of an outbox message's event. `openDlq` applies it. */
+  readonly tag?: string;
   /** The park reason, as `dlq list` shows it. */
   readonly because?: string;
   /** Exact event keys. */
@@ -57,7 +59,7 @@ export interface ChoiceOptions extends DlqChoice, TargetOptions {
   readonly yes?: true;
 }
 
-export const isFiltered = ({ source, type, because }: DlqFilter): boolean => (source ?? type ?? because) !== undefined;
+export const isFiltered = ({ source, type, tag, because }: DlqFilter): boolean => (source ?? type ?? tag ?? because) !== undefined;
 
 /** Adds what {@link explainNoMatch} needs to name the values that exist. */
 export const withSeenValues = <Filter extends DlqFilter>(filter: Filter): Filter => ({
@@ -69,7 +71,7 @@ export const withSeenValues = <Filter extends DlqFilter>(filter: Filter): Filter
 export function requireChoice(options: ChoiceOptions): void {
   const { id, all } = options;
   if (id === undefined ? all === undefined && !isFiltered(options) : all !== undefined) {
-    throw new UserError('Select messages with either --id ID or --all, or filter by --source, --type or --because.');
+    throw new UserError('Select messages with either --id ID or --all, or filter by --source, --type, --tag or --because.');
   }
 }
 

@@ -1,0 +1,49 @@
+/** Narrows a DLQ to one tag. Dead letters carry no tags, so history names the events that have it. */
+import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
+import type { Terminal } from '../base/ports.ts';
+import { type EventServices, requireHistory } from '../records/event-services.ts';
+import { keysOf } from '../records/find-repairs.ts';
+import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
+import { searchHistory } from '../records/search-history.ts';
+import { TAG_CAVEAT } from '../records/tag-caveat.ts';
+import type { HeldMessages } from './hold-messages.ts';
+import { readDeadLetter } from './read-dead-letter.ts';
+import type { DlqFilter } from './select-messages.ts';
+
+/**
+ * Returns the function that keeps only the events with the filter's tag, or the outbox messages of those events.
+ *
+ * @throws UserError if there is a tag and history is off.
+ */
+export async function createTagFilter(
+  services: EventServices,
+  { tag: given, queue }: DlqFilter,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<(held: HeldMessages) => HeldMessages> {
+  if (given === undefined) return (held) => held;
+  const withHistory = requireHistory(services);
+  const tag = await resolveTag(withHistory.history, given);
+  await requireOneTag(withHistory.history, tag);
+  const keys = new Set<string>();
+  for await (const { events } of searchHistory(withHistory, { tag }))
+    for (const key of events.flatMap(keysOf)) keys.add(key);
+  terminal.note(keys.size === 0 ? `No event has this tag. ${TAG_CAVEAT}` : TAG_CAVEAT);
+
+  function isTagged(message: QueueMessage): boolean {
+    const deadLetter = readDeadLetter(queue, message);
+    return keys.has(deadLetter.kind === 'outbox' ? eventOfMessage(deadLetter.name.id) : deadLetter.identity);
+  }
+
+  return (held) => ({
+    ...held,
+    async next() {
+      // An empty batch means the end of the queue.
+      for (;;) {
+        const batch = await held.next();
+        const tagged = batch.filter(isTagged);
+        if (batch.length === 0 || tagged.length > 0) return tagged;
+      }
+    },
+  });
+}
