@@ -1,7 +1,7 @@
 import { QueryCommand, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import {
   buildClear,
-  buildCreateCleared,
+  buildCreateCleared, buildEraseResults,
   buildDiscard,
   buildPark,
 } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
@@ -195,6 +195,17 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
       ask('UpdateItem', async () => {
         try {
           await client.send(new UpdateItemCommand(buildDiscard(table, seen, discard)));
+          return true;
+        } catch (error) {
+          if (isConditionFailed(error)) return false;
+          throw error;
+        }
+      }),
+    /** Removes a row's result, steps and error text. Returns `false` if the row has changed since it was read. */
+    eraseResults: (seen: InboxRecord): Promise<boolean> =>
+      ask('UpdateItem', async () => {
+        try {
+          await client.send(new UpdateItemCommand(buildEraseResults(table, seen)));
           return true;
         } catch (error) {
           if (isConditionFailed(error)) return false;

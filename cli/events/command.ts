@@ -77,6 +77,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .description(
       'Permanently deletes the payload, errors, responses, effects and tags of one event, or of all that match the filters.',
     )
+    .option('--inbox', 'also erase results, steps and errors from the inbox rows of the events and their messages')
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
     .addHelpText('after', ERASE_HELP)
     .action(async (first: string | undefined, second: string | undefined, options: EraseOptions) =>
@@ -132,8 +133,9 @@ Examples:
 const ERASE_HELP = `
 An event's repairs are erased with it. The inbox row stays, so the event is still deduplicated. PostgreSQL
 records, queue messages and logs are not changed, and --tag misses events without that tag.
+Erasing stops nothing. The command names unfinished events and messages before it asks: park and discard those first.
 ${EXIT_CODES}
-  2  interrupted
+  2  interrupted, or --inbox left the row of an unfinished event or message
 
 Examples:
   npx oncehook events erase stripe evt_1PqZ --reason 'contains a client secret'

@@ -1,22 +1,26 @@
 import { type HistoryRecord, newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
+import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { days, plus } from '../../lambda/core/time.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import type { KnownEvent } from '../records/event-summary.ts';
+import { type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
+import { indexedKeysOf } from '../records/unfinished-messages.ts';
+import { keysOf } from '../records/find-repairs.ts';
 import { searchHistory } from '../records/search-history.ts';
 import { updateRecord } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 
 /** Where an event's data can remain after an erasure. */
-export const unerasableLocations = (isByTag: boolean): readonly string[] => [
+export const unerasableLocations = (isByTag: boolean, withInbox: boolean): readonly string[] => [
   ...(isByTag
     ? ["events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs"]
     : []),
   'history writes that are still queued. Repeat the command after a HistoryBacklog alarm',
-  'results, steps and last errors in inbox rows, and outbox messages',
+  ...(withInbox ? [] : ['results, steps and last errors in inbox rows, unless you add --inbox']),
   "`serialize` and `order` keys, in the sequences table and PostgreSQL's oncehook_sequences table",
   "results and messages in PostgreSQL's oncehook_events table",
-  `queue messages and their large bodies. Remove parked ones with: ${suggest('dlq discard --id ID --reason TEXT')}`,
+  `outbox messages, queue messages and their large bodies. Remove parked ones with: ${suggest('dlq discard --id ID --reason TEXT')}`,
   'logs, backups, exported files and whatever your handlers stored',
 ];
 
@@ -70,4 +74,29 @@ export async function eraseEvent(
     return withExpiry({ ...current, ...removed, erased: { at, ...decision } }, at);
   };
   await updateRecord(history, initial, erase, 'erase');
+}
+
+/**
+ * Erases what handlers returned or threw from the inbox rows of the events and their messages. An unfinished row keeps
+ * its steps, which would otherwise run again.
+ *
+ * @returns how many rows were left as they are.
+ */
+export async function eraseInboxData(services: HistoryServices, events: readonly KnownEvent[]): Promise<number> {
+  const { inbox } = services;
+  const discarded = new Set(events.flatMap((event) => (statusOf(event) === 'discarded' ? keysOf(event) : [])));
+  const keys = new Set([
+    ...events.flatMap(keysOf),
+    ...events.flatMap((event) => summaryOf(event).messages ?? []).map(({ id }) => consumerKey(id)),
+    ...(await indexedKeysOf(services, events)),
+  ]);
+  let left = 0;
+  for (const key of keys) {
+    const seen = await inbox.read(key);
+    if (seen === undefined || seen.row.markerOf !== undefined) continue;
+    const { row } = seen;
+    const isOver = isFinished(row) || row.isDiscarded === true || (row.status === 'parked' && discarded.has(key));
+    if (!isOver || !(await inbox.eraseResults(seen))) left += 1;
+  }
+  return left;
 }

@@ -24,6 +24,7 @@ import {
 } from './control-messages.ts';
 import { createPark, createRetry, openControl } from './control-waiting.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
+import { noteUnparkable } from './note-unfinished.ts';
 import { actOnMessages } from './message-commands.ts';
 import { noteLeftOut, type Subject, selectMessages } from './select-messages.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
@@ -100,6 +101,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         // A missed event may have been in the middle of an attempt, and can fail again.
         const missed = { why: NO_LONGER_WAITING };
         end(await previewAndRun({ verb: 'Park', kind: 'parked', ...selected, act, missed }, options, context));
+        if ('filter' in selected.subject) await noteUnparkable(services, selected.subject.filter, context.terminal);
         await noteLeftOut('park', services, selected.subject, context.terminal);
       },
     );

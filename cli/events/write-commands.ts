@@ -1,7 +1,7 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { EventName } from '../records/event-arguments.ts';
 import { type HistoryServices, openEventServices, requireHistory } from '../records/event-services.ts';
-import { type KnownEvent, type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../records/event-summary.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import { countOf } from '../records/report.ts';
 import { type AuditOptions, auditInfoOf } from '../toolkit/audit-options.ts';
@@ -13,7 +13,9 @@ import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { backfillEvent, planBackfill } from './backfill.ts';
 import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLine, selectionOf } from './bulk.ts';
-import { eraseEvent, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
+import { plural } from '../base/printable.ts';
+import { noteUnfinished } from './note-unfinished.ts';
+import { eraseEvent, eraseInboxData, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
 import { watchFilter } from './watch-filter.ts';
@@ -22,6 +24,7 @@ export type BackfillOptions = FilterOptions & BulkOptions;
 
 export interface EraseOptions extends FilterOptions, AuditOptions {
   readonly wholeBatch?: true;
+  readonly inbox?: true;
 }
 
 export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {
@@ -64,7 +67,9 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
     services,
     await (name === undefined ? findFiltered(services, options, context) : findNamed(services, name)),
   );
-  const selected = await omitErased(services, found);
+  // An erased event can still have data in its inbox row.
+  const withInbox = options.inbox === true;
+  const selected = withInbox ? found : await omitErased(services, found);
   const siblings = await findBatchSiblings(services, selected);
   if (siblings.length > 0 && options.wholeBatch !== true) {
     throw new UserError(
@@ -75,30 +80,30 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
 
   // Erase the other events of each batch first. After an interruption, they can be found only through selected events
   // that are not erased yet.
-  const events = await omitErased(services, await withTheirRepairs(services, [...siblings, ...selected]));
+  const all = await withTheirRepairs(services, [...siblings, ...selected]);
+  const events = withInbox ? all : await omitErased(services, all);
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');
-  for (const location of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${location}`);
-  if (events.length === 0) return EXIT.done;
+  for (const location of unerasableLocations(options.tag !== undefined, withInbox)) terminal.note(`- ${location}`);
   preview(terminal, events, previewLine);
-  const unfinished = events.filter((event) => ['queued', 'failed', 'parked'].includes(statusOf(event))).length;
-  if (unfinished > 0) {
-    terminal.note(
-      `Not applied yet: ${countOf(unfinished)}. Queue messages are not erased, and history can no longer recover them.`,
-    );
-  }
+  await noteUnfinished(services, await withTheirRepairs(services, [...siblings, ...found]), options.tag, terminal);
+  if (events.length === 0) return EXIT.done;
   await confirm(
     terminal,
-    `Permanently erase the payload, errors, responses, effects and tags of ${countOf(events.length)}?`,
+    `Permanently erase the payload, errors, responses, effects and tags of ${countOf(events.length)}${withInbox ? ', and their results and steps' : ''}?`,
     options.yes === true,
   );
+  // The inbox comes first, so that a second run can still find the events by their tag.
+  const left = withInbox ? await eraseInboxData(services, events) : 0;
   const act = async (event: KnownEvent) => {
     await eraseEvent(services, event, decision);
     return { key: summaryOf(event).key, ok: true };
   };
   const candidates = events.map((event) => ({ event, skip: undefined }));
   const { code } = await actOnEvents({ kind: 'erased', act, total: events.length }, candidates, options, context);
-  return code;
+  if (left === 0) return code;
+  terminal.note(`Not erased: ${plural(left, 'inbox row')} of unfinished events or messages.`);
+  return EXIT.unexpected;
 }
 
 async function findFiltered(

@@ -36,9 +36,13 @@ export async function findMessagesOf(
   services: EventServices,
   events: readonly KnownEvent[],
 ): Promise<readonly UnfinishedMessage[]> {
+  return withIndexed(services, await createReadListed(services)(events), await indexedKeysOf(services, events));
+}
+
+/** The inbox keys of the failed, parked and discarded messages of these events. */
+export async function indexedKeysOf(services: EventServices, events: readonly KnownEvent[]): Promise<readonly string[]> {
   const keys = new Set(events.flatMap(keysOf));
-  const indexed = (await indexedKeys(services)).filter((key) => keys.has(eventKeyOf(key)));
-  return withIndexed(services, await createReadListed(services)(events), indexed);
+  return keys.size === 0 ? [] : (await indexedKeys(services)).filter((key) => keys.has(eventKeyOf(key)));
 }
 
 /**

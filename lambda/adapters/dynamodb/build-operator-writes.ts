@@ -72,6 +72,27 @@ export function buildDiscard(table: string, row: InboxRow, action: OperatorActio
   };
 }
 
+/**
+ * Builds the update that removes what a handler returned or threw from a row that will have no more attempts. The
+ * error's name and time stay, because they decide what a new delivery does. The condition protects the steps of an
+ * attempt that such a delivery has started since the row was read.
+ */
+export function buildEraseResults(table: string, { row, lastError }: InboxRecord): UpdateItemCommandInput {
+  const error = lastError && { name: lastError.name, message: 'erased', at: lastError.at };
+  return {
+    TableName: table,
+    Key: encodeItem({ id: row.key }),
+    UpdateExpression: `${error === undefined ? '' : 'SET lastError = :error '}REMOVE #result, steps`,
+    ConditionExpression: 'claimToken = :token AND #status = :seen',
+    ExpressionAttributeNames: { '#status': 'status', '#result': 'result' },
+    ExpressionAttributeValues: encodeItem({
+      ':token': row.claimToken,
+      ':seen': row.status,
+      ...(error !== undefined && { ':error': error }),
+    }),
+  };
+}
+
 /** Builds the update that clears a row. It keeps the claim token, because the next claim's condition checks it. */
 export function buildClear(table: string, { row }: InboxRecord, entry: HistoryEntry): UpdateItemCommandInput {
   const notes = buildNoteUpdate('clear', undefined);

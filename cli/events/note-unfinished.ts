@@ -1,0 +1,51 @@
+/** Tells an operator what is still unfinished, so that stopping or erasing a customer does not look complete. */
+import type { Terminal } from '../base/ports.ts';
+import { plural, printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type EventStatus, type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
+import { countOf, nameOf } from '../records/report.ts';
+import { type EventFilter, searchHistory } from '../records/search-history.ts';
+import { findMessagesOf } from '../records/unfinished-messages.ts';
+import { preview } from '../toolkit/bulk.ts';
+import { readForNote } from './select-messages.ts';
+
+/** An event in these statuses has not failed, so it cannot be parked. */
+const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
+const UNFINISHED: readonly EventStatus[] = [...UNPARKABLE, 'failed', 'parked'];
+
+/** Counts the events with the filter's tag that `events park` cannot stop. Without a tag, that would read all history. */
+export async function noteUnparkable(services: HistoryServices, filter: EventFilter, terminal: Terminal): Promise<void> {
+  if (filter.tag === undefined) return;
+  let count = 0;
+  for await (const { events } of searchHistory(services, filter))
+    count += events.filter((event) => UNPARKABLE.includes(statusOf(event))).length;
+  if (count > 0)
+    terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
+}
+
+/** Names the unfinished events and messages of an erasure. It shows no error, which could quote erased data. */
+export async function noteUnfinished(
+  services: HistoryServices,
+  events: readonly KnownEvent[],
+  tag: string | undefined,
+  terminal: Terminal,
+): Promise<void> {
+  const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
+  const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
+  if (unapplied.length > 0) {
+    terminal.note(
+      `Not applied yet: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
+    );
+    preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
+  }
+
+  const messages = await readForNote(services, () => findMessagesOf(services, events), terminal);
+  if (messages.length === 0) return;
+  terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
+  preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
+  const byTag = tag === undefined ? undefined : `--tag ${shellWord(tag)}`;
+  const park = byTag === undefined ? suggest('events park --messages', 'SOURCE', 'ID') : suggest(`events park --messages ${byTag}`);
+  terminal.note(printable(`First, stop them with: ${park}`));
+  terminal.note(printable(`Then delete them with: ${suggest(`dlq discard --queue outbox ${byTag ?? '--id ID'} --reason TEXT`)}`));
+}

@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest';
+import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
+import { aMailer, mail } from './a-mailer.ts';
+
+/** The receipts of `a1` for `cus_a` and `b1` for `cus_b` have ended with this error. */
+async function failedReceipts(error: Error = new Error('503')) {
+  const m = await aMailer();
+  m.api.fail(() => error);
+  await m.payAs('cus_a', 'a1');
+  await m.payAs('cus_b', 'b1');
+  await m.consume();
+  return m;
+}
+
+describe('events erase', () => {
+  it('names a waiting message before it asks, with the command that stops it', async () => {
+    const { run } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --reason request');
+
+    expect(notes).toMatch(/Not consumed yet: 1 outbox message.*\n +failed +ledger#a1#1 \(receipt\)\n/);
+    expect(notes).toMatch(/npx oncehook events park --messages --tag cus_a --stack [\s\S]*Permanently erase/);
+  });
+
+  it('keeps its exit code, and names the message again when it is repeated', async () => {
+    const { run } = await failedReceipts();
+
+    for (const count of ['1 event', '0 events']) {
+      const { code, notes } = await run('events erase a1 --reason request --yes');
+      expect([code, notes]).toEqual([0, expect.stringMatching(new RegExp(`${count} to erase[^]*ledger#a1#1`))]);
+    }
+  });
+
+  it('says that it cannot stop outbound webhooks', async () => {
+    const { run, pay, deployment } = await aMailer();
+    Object.assign(deployment, { hasDeliveries: true });
+    await pay('e1');
+
+    expect((await run('events erase e1 --reason request')).notes).toMatch(/cannot be stopped, because .*webhooks/);
+  });
+
+  it('names a queued event, which events park says that it could not stop', async () => {
+    const { run, deliver } = await aMailer();
+    await deliver('q1', 'paid', {}, 'queued');
+
+    expect(await run('events park --tag cus_7')).toMatchObject({
+      code: 0,
+      notes: expect.stringContaining('Not stopped: 1 event in the queue'),
+    });
+    expect((await run('events erase --tag cus_7 --reason request')).notes).toMatch(/yet: 1 event.*\n +queued +queued q1/);
+  });
+});
+
+describe('events erase --inbox', () => {
+  const broken: Handler = async (_event, work) => {
+    await work.step('contact', async () => 'jo@example.com');
+    throw new Permanent('no plan');
+  };
+
+  async function aParkedEvent() {
+    const m = await aMailer();
+    m.release('good', { on: { paid: mail('receipt'), broken } });
+    await m.deliver('e1', 'broken', {}, 'ledger');
+    return { ...m, steps: async () => Object.keys((await m.services.inbox.read('ledger#e1'))?.row.steps ?? {}) };
+  }
+
+  it('erases the result of an event that was erased without the flag', async () => {
+    const { run, json } = await failedReceipts();
+    await run('events erase a1 --reason request --yes');
+    expect(await json('events show a1')).toMatchObject([{ result: { email: 'cus_a@example.com' } }]);
+
+    await run('events erase a1 --inbox --reason request --yes');
+
+    expect(await json('events show a1')).toMatchObject([{ status: 'processed', result: null }]);
+  });
+
+  it('keeps the steps of an event that can still be redriven, and exits with 2', async () => {
+    const { run, steps } = await aParkedEvent();
+
+    const { code, notes } = await run('events erase e1 --inbox --reason request --yes');
+
+    expect([code, notes, await steps()]).toEqual([2, expect.stringContaining('Not erased: 1 inbox row'), ['contact']]);
+  });
+
+  it('keeps the steps of an event that was attempted again after its row was read', async () => {
+    const { services, deliver, steps } = await aParkedEvent();
+    const seen = await services.inbox.read('ledger#e1');
+    await deliver('e1', 'broken', {}, 'ledger');
+
+    expect([seen && (await services.inbox.eraseResults(seen)), await steps()]).toEqual([false, ['contact']]);
+  });
+});
