@@ -1,8 +1,9 @@
 import { QueryCommand, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import {
   buildClear,
-  buildCreateCleared, buildEraseResults,
+  buildCreateCleared,
   buildDiscard,
+  buildEraseResults,
   buildPark,
 } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';

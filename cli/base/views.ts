@@ -12,6 +12,8 @@ export interface Session {
   readonly hasHistory: boolean;
   /** Whether messages become outbound webhooks. */
   readonly hasDeliveries: boolean;
+  /** Whether the stack's own consumer takes its messages, so that they can be retried and parked. */
+  readonly hasConsumer: boolean;
   readonly canWrite: boolean;
   readonly operator: string;
   readonly refreshMs: number;
@@ -19,6 +21,7 @@ export interface Session {
   readonly statuses: readonly string[];
   /** Commands that hints suggest: the backfill, and the list of each dead-letter queue. They name this console's stack. */
   readonly commands: Readonly<Record<'backfill' | 'events' | MessageQueue, string>>;
+  readonly messageStatuses: readonly string[];
 }
 
 /** Chart periods. Each step is a resolution that CloudWatch still has at that age. */
@@ -111,6 +114,11 @@ export interface Failure {
   readonly location?: string;
   readonly stack?: readonly string[];
   readonly causes?: readonly Failure[];
+}
+
+/** The outbox messages that an action on all of them would change. */
+export interface WaitingMessages extends Omit<WaitingEvents, 'events'> {
+  readonly ids: readonly string[];
 }
 
 /** A message that an event emitted. */

@@ -59,7 +59,8 @@ export interface ChoiceOptions extends DlqChoice, TargetOptions {
   readonly yes?: true;
 }
 
-export const isFiltered = ({ source, type, tag, because }: DlqFilter): boolean => (source ?? type ?? tag ?? because) !== undefined;
+export const isFiltered = ({ source, type, tag, because }: DlqFilter): boolean =>
+  (source ?? type ?? tag ?? because) !== undefined;
 
 /** Adds what {@link explainNoMatch} needs to name the values that exist. */
 export const withSeenValues = <Filter extends DlqFilter>(filter: Filter): Filter => ({
@@ -71,7 +72,9 @@ export const withSeenValues = <Filter extends DlqFilter>(filter: Filter): Filter
 export function requireChoice(options: ChoiceOptions): void {
   const { id, all } = options;
   if (id === undefined ? all === undefined && !isFiltered(options) : all !== undefined) {
-    throw new UserError('Select messages with either --id ID or --all, or filter by --source, --type, --tag or --because.');
+    throw new UserError(
+      'Select messages with either --id ID or --all, or filter by --source, --type, --tag or --because.',
+    );
   }
 }
 

@@ -5,9 +5,9 @@ import { days, plus } from '../../lambda/core/time.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
-import { indexedKeysOf } from '../records/unfinished-messages.ts';
 import { keysOf } from '../records/find-repairs.ts';
 import { searchHistory } from '../records/search-history.ts';
+import { indexedKeysOf } from '../records/unfinished-messages.ts';
 import { updateRecord } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 

@@ -15,7 +15,11 @@ const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
 const UNFINISHED: readonly EventStatus[] = [...UNPARKABLE, 'failed', 'parked'];
 
 /** Counts the events with the filter's tag that `events park` cannot stop. Without a tag, that would read all history. */
-export async function noteUnparkable(services: HistoryServices, filter: EventFilter, terminal: Terminal): Promise<void> {
+export async function noteUnparkable(
+  services: HistoryServices,
+  filter: EventFilter,
+  terminal: Terminal,
+): Promise<void> {
   if (filter.tag === undefined) return;
   let count = 0;
   for await (const { events } of searchHistory(services, filter))
@@ -45,7 +49,12 @@ export async function noteUnfinished(
   terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
   const byTag = tag === undefined ? undefined : `--tag ${shellWord(tag)}`;
-  const park = byTag === undefined ? suggest('events park --messages', 'SOURCE', 'ID') : suggest(`events park --messages ${byTag}`);
+  const park =
+    byTag === undefined
+      ? suggest('events park --messages', 'SOURCE', 'ID')
+      : suggest(`events park --messages ${byTag}`);
   terminal.note(printable(`First, stop them with: ${park}`));
-  terminal.note(printable(`Then delete them with: ${suggest(`dlq discard --queue outbox ${byTag ?? '--id ID'} --reason TEXT`)}`));
+  terminal.note(
+    printable(`Then delete them with: ${suggest(`dlq discard --queue outbox ${byTag ?? '--id ID'} --reason TEXT`)}`),
+  );
 }

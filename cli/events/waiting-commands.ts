@@ -24,8 +24,8 @@ import {
 } from './control-messages.ts';
 import { createPark, createRetry, openControl } from './control-waiting.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
-import { noteUnparkable } from './note-unfinished.ts';
 import { actOnMessages } from './message-commands.ts';
+import { noteUnparkable } from './note-unfinished.ts';
 import { noteLeftOut, type Subject, selectMessages } from './select-messages.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
 import { watchFilter } from './watch-filter.ts';

@@ -1,4 +1,5 @@
 import { UserError } from '../../lambda/core/user-error.ts';
+import { plural } from '../base/printable.ts';
 import type { EventName } from '../records/event-arguments.ts';
 import { type HistoryServices, openEventServices, requireHistory } from '../records/event-services.ts';
 import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../records/event-summary.ts';
@@ -13,10 +14,9 @@ import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { backfillEvent, planBackfill } from './backfill.ts';
 import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLine, selectionOf } from './bulk.ts';
-import { plural } from '../base/printable.ts';
-import { noteUnfinished } from './note-unfinished.ts';
 import { eraseEvent, eraseInboxData, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
+import { noteUnfinished } from './note-unfinished.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
 import { watchFilter } from './watch-filter.ts';
 

@@ -39,8 +39,25 @@ export async function findMessagesOf(
   return withIndexed(services, await createReadListed(services)(events), await indexedKeysOf(services, events));
 }
 
+/** The unfinished messages of the events that emitted these messages. The events may have expired. */
+export async function findMessagesBeside(
+  services: EventServices,
+  ids: readonly string[],
+): Promise<readonly UnfinishedMessage[]> {
+  const keys = new Set(ids.map(eventOfMessage));
+  const events = await readRepairs(
+    services,
+    [...keys].filter((key) => key !== ''),
+  );
+  const indexed = (await indexedKeys(services)).filter((key) => keys.has(eventKeyOf(key)));
+  return withIndexed(services, await createReadListed(services)([...events.values()]), indexed);
+}
+
 /** The inbox keys of the failed, parked and discarded messages of these events. */
-export async function indexedKeysOf(services: EventServices, events: readonly KnownEvent[]): Promise<readonly string[]> {
+export async function indexedKeysOf(
+  services: EventServices,
+  events: readonly KnownEvent[],
+): Promise<readonly string[]> {
   const keys = new Set(events.flatMap(keysOf));
   return keys.size === 0 ? [] : (await indexedKeys(services)).filter((key) => keys.has(eventKeyOf(key)));
 }

@@ -348,6 +348,27 @@ it('shows a held message under Parked, and discards it', async () => {
   await expectMain(page).not.toContain('evt_held');
 });
 
+it('leads from the waiting messages to their events, retries all of them and parks one', async () => {
+  for (const id of ['evt_out_1', 'evt_out_2']) await deliver(aws, id, 'invoice.paid', 'cus_outage');
+  const page = await open('overview');
+  await expectMain(page).toContain('2 messages waiting');
+
+  await click(page, 'View their events');
+  await expectIds(page).toBe('evt_out_2 evt_out_1');
+  await audit(page, 'waiting-messages');
+  await click(page, 'Retry messages now');
+  await click(page, 'Retry 2 messages');
+  await expectText(page.getByRole('dialog')).toContain('Queued 2 of 2 messages');
+  await click(page, 'Close');
+
+  await click(page, 'evt_out_1');
+  await click(page, 'Park message');
+  await page.getByLabel('Reason').fill('wrong amount');
+  await click(page, 'Park 1 message');
+  await click(page, 'Close');
+  await expectMain(page).toContain('Messages parked receipt.requested');
+});
+
 it('shows an event that threw RetryLater as waiting, with its reason and no error', async () => {
   await deliver(aws, 'evt_early', 'credit_note.created', 'cus_early');
   const page = await open('event?source=stripe&eventId=evt_early');

@@ -27,6 +27,7 @@ import { openEventServices } from '../../records/event-services.ts';
 import { EVENT_STATUSES } from '../../records/event-summary.ts';
 import { inspectEvent } from '../../records/inspect-event.ts';
 import { listParked } from '../../records/list-events.ts';
+import { MESSAGE_STATUSES } from '../../records/messages.ts';
 import { findEvent, readPayload, readResponseBodies } from '../../records/show-event.ts';
 import { readBacklog } from '../../records/waiting.ts';
 import { isSparse, searchEvents } from '../search-events.ts';
@@ -110,6 +111,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
       operator,
       hasEmulator: emulator !== undefined,
       hasDeliveries,
+      hasConsumer: (await deployment.hasConsumer()) === true,
       hasHistory: history !== undefined,
       refreshMs: isLocal ? REFRESH_MS.local : REFRESH_MS.deployed,
       sources: sourceNames.map((source) => ({
@@ -124,6 +126,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
         outbox: suggest('dlq list --queue outbox'),
         deliveries: suggest('dlq list --queue deliveries'),
       },
+      messageStatuses: MESSAGE_STATUSES,
     });
   });
   app.get('/traffic', async (c) => {

@@ -5,7 +5,16 @@ import { toIso } from '../../../lambda/core/time.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import { shellWord } from '../../base/printable.ts';
 import { suggest } from '../../base/suggest.ts';
-import type { ActionResult, EventRow, PauseState, WaitingEvents } from '../../base/views.ts';
+import type { ActionResult, EventRow, PauseState, WaitingEvents, WaitingMessages } from '../../base/views.ts';
+import {
+  createParkMessage,
+  createRetryMessage,
+  inOrderOf,
+  type MessageAction,
+  type MessageCommand,
+  requireMessageControl,
+  skipOfMessage,
+} from '../../events/control-messages.ts';
 import { createPark, createRetry, openControl, type WaitingAction } from '../../events/control-waiting.ts';
 import { obstacleOf, selectWaiting } from '../../events/select-waiting.ts';
 import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../pause/pause.ts';
@@ -13,6 +22,7 @@ import { type EventServices, openEventServices } from '../../records/event-servi
 import { splitKey, summaryOf } from '../../records/event-summary.ts';
 import type { EventFilter } from '../../records/search-history.ts';
 import { findEvent } from '../../records/show-event.ts';
+import { findMatchingMessages, findMessagesBeside } from '../../records/unfinished-messages.ts';
 import { requireAuditInfo } from '../../toolkit/confirm.ts';
 import { createPace, DEFAULT_RATE } from '../../toolkit/pace.ts';
 import { PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
@@ -25,16 +35,15 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   const app = new Hono();
   const open = async (command: 'retry' | 'park') =>
     openControl(await openEventServices((await connect()).deployment, clock), command);
+  async function openMessages(command: MessageCommand): Promise<EventServices> {
+    const services = await openEventServices((await connect()).deployment, clock);
+    await requireMessageControl(services, command);
+    return services;
+  }
 
   app.get('/waiting-events', async (c) => {
-    const { q, ...filter } = parse(SEARCH, c.req.query());
-    if (q !== undefined)
-      throw new HTTPException(400, { message: 'Select waiting events with filters, not with a search.' });
-    const options = asOptions(filter);
-    const commands = {
-      retry: suggest(`events retry ${options}`),
-      park: suggest(`events park ${options} --reason TEXT`),
-    };
+    const filter = filterOf(c.req.query());
+    const commands = commandsFor(asOptions(filter));
     const events: EventRow[] = [];
     for await (const event of selectWaiting(await open('retry'), filter)) {
       if (obstacleOf(event) !== undefined) continue;
@@ -43,14 +52,27 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
     }
     return c.json<WaitingEvents>({ events, commands, isTruncated: false });
   });
+  for (const command of ['retry', 'park'] as const) {
+    app.get(`/waiting-messages/${command}`, async (c) => {
+      const { messageStatus: _, ...filter } = filterOf(c.req.query());
+      const selected = await selectOfFailed(command, await openMessages(command), filter);
+      return c.json<WaitingMessages>({ ...selected, commands: commandsFor(`--messages ${asOptions(filter)}`) });
+    });
+  }
   app.post('/retry', async (c) => {
-    const { keys } = await parseBody(RETRY, c.req);
+    const { keys, queue } = await parseBody(RETRY, c.req);
+    if (queue !== undefined)
+      return c.json(await actOnMessages('retry', await openMessages('retry'), keys, createRetryMessage));
     const services = await open('retry');
     return c.json(await actOnEach(services, keys, createRetry(services, createPace(clock, DEFAULT_RATE))));
   });
   app.post('/park', async (c) => {
-    const { keys, ...decision } = await parseBody(PARK, c.req);
+    const { keys, queue, ...decision } = await parseBody(PARK, c.req);
     requireAuditInfo(decision);
+    if (queue !== undefined) {
+      const createAction = (services: EventServices) => createParkMessage(services, decision);
+      return c.json(await actOnMessages('park', await openMessages('park'), keys, createAction));
+    }
     const services = await open('park');
     return c.json(await actOnEach(services, keys, createPark(services, decision)));
   });
@@ -94,4 +116,49 @@ async function actOnEach(
     results.push(event === undefined ? { key, ok: false, message: 'not found' } : await act(event));
   }
   return results;
+}
+
+const commandsFor = (options: string): WaitingEvents['commands'] => ({
+  retry: suggest(`events retry ${options}`),
+  park: suggest(`events park ${options} --reason TEXT`),
+});
+
+function filterOf(query: unknown) {
+  const { q, ...filter } = parse(SEARCH, query);
+  if (q === undefined) return filter;
+  throw new HTTPException(400, { message: 'Select waiting events with filters, not with a search.' });
+}
+
+/** Selects the unfinished messages of the matching events that have a failed one. */
+async function selectOfFailed(
+  command: MessageCommand,
+  services: EventServices,
+  filter: EventFilter,
+): Promise<Omit<WaitingMessages, 'commands'>> {
+  const failed = (await findMatchingMessages(services, filter, 'attempted')).filter(
+    ({ status }) => status === 'failed',
+  );
+  const first = failed.slice(0, MAX_SELECTED).map(({ id }) => id);
+  const now = services.clock.now();
+  const ids = (await findMessagesBeside(services, first))
+    .filter((message) => skipOfMessage(command, message, now) === undefined)
+    .map(({ id }) => id);
+  return { ids, isTruncated: failed.length > MAX_SELECTED };
+}
+
+async function actOnMessages(
+  command: MessageCommand,
+  services: EventServices,
+  ids: readonly string[],
+  createAction: (services: EventServices) => MessageAction,
+): Promise<readonly ActionResult[]> {
+  const act = createAction(services);
+  const results = new Map(ids.map((key) => [key, { key, ok: false, message: 'it is finished, or was not found' }]));
+  for (const message of inOrderOf(command, await findMessagesBeside(services, ids))) {
+    const { id: key } = message;
+    if (!results.has(key)) continue;
+    const skip = skipOfMessage(command, message, services.clock.now()) ?? (await act(message));
+    results.set(key, { key, ok: skip === undefined, message: skip?.why ?? 'done' });
+  }
+  return [...results.values()];
 }

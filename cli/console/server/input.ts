@@ -32,6 +32,8 @@ const filter = <Value>(parseValue: (text: string) => Value) =>
 const keys = v.pipe(v.array(text), v.nonEmpty('select at least one event'));
 const flag = v.optional(v.boolean(), false);
 const messageQueue = v.picklist(['outbox', 'deliveries'], 'use outbox or deliveries');
+/** Set if the keys are the IDs of the consumer's messages. */
+const consumerQueue = v.optional(v.literal('outbox', 'only outbox messages can be retried or parked'));
 const periods = Object.keys(PERIODS);
 
 export const TRAFFIC = v.strictObject({
@@ -76,9 +78,9 @@ export const DISCARD = v.strictObject({
   possiblyApplied: flag,
 });
 
-export const RETRY = v.strictObject({ keys });
+export const RETRY = v.strictObject({ keys, queue: consumerQueue });
 
-export const PARK = v.strictObject({ keys, by: words, reason: words });
+export const PARK = v.strictObject({ keys, queue: consumerQueue, by: words, reason: words });
 
 export const PAUSE = v.strictObject({ by: words, reason: words });
 

@@ -39,7 +39,8 @@ it.each([false, true])('the procedure stops and erases all of one customer, with
   for (const name of Object.keys(repairs)) await m.run(`events repair ${name} --release bad --tag cus_7 --yes`);
   await m.pass(20);
   await m.payAs('cus_7', 'unattempted');
-  const stored = async () => JSON.stringify([await m.items(), await m.items(TABLES.inbox), await m.items(TABLES.outbox)]);
+  const stored = async () =>
+    JSON.stringify([await m.items(), await m.items(TABLES.inbox), await m.items(TABLES.outbox)]);
   expect(await stored()).toMatch(PERSONAL);
 
   for (const [first = '', ...rest] of commandsOf('Erase a customer', 'npx oncehook')) {

@@ -230,3 +230,44 @@ describe.each(['retry', 'park'])('events %s', (command) => {
     expect([code, notes]).toEqual([1, expect.stringContaining('deployed by an earlier release')]);
   });
 });
+
+describe('the console', () => {
+  const WHO = { by: 'ada', reason: 'wrong amount' };
+
+  it('parks the failed messages that match its filters, with the unattempted ones of their events', async () => {
+    const { release, run, workAll, call, api, pass } = await anOutage();
+    release('fixed', { on: { paid: mail('invoice') } });
+    await run('events replay ledger a1 --reason wrong --yes');
+    await workAll();
+
+    const none = await call('waiting-messages/park?messageStatus=failed&source=shop');
+    const { ids } = await call('waiting-messages/park?messageStatus=failed&release=fixed');
+    const results = await call('park', { keys: [...ids, 'ledger#a1#3'], queue: 'outbox', ...WHO });
+    api.recover();
+    await pass(10);
+
+    expect([none.ids, ids]).toEqual([[], ['ledger#a1#1', 'ledger#a1#2']]);
+    expect(results).toMatchObject([{ ok: true }, { ok: true }, { ok: false }]);
+    expect(api.sent).toEqual(['ledger#b1#1']);
+  });
+
+  it('retries only the messages that it was given, also without history', async () => {
+    const { call, services } = await anOutage({ isOff: true });
+    const isRequested = async (id: string) => (await services.inbox.read(`outbox:#${id}`))?.row.isRetryRequested;
+
+    expect(await call('waiting-messages/retry')).toMatchObject({
+      ids: ['ledger#a1#1', 'ledger#b1#1'],
+      commands: { retry: 'npx oncehook events retry --messages --all' },
+    });
+    await call('retry', { keys: ['ledger#b1#1'], queue: 'outbox' });
+
+    expect([await isRequested('ledger#a1#1'), await isRequested('ledger#b1#1')]).toEqual([undefined, true]);
+  });
+
+  it('refuses to park outbound webhooks', async () => {
+    const { call, deployment } = await anOutage();
+    Object.assign(deployment, { hasDeliveries: true });
+
+    expect(await call('park', { keys: ['ledger#a1#1'], queue: 'outbox', ...WHO })).toContain('outbound webhooks');
+  });
+});

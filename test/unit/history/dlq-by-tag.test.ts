@@ -32,6 +32,9 @@ describe('dlq --tag', () => {
       printed: [],
       notes: expect.stringContaining('No event has this tag.'),
     });
-    expect(await without.run('dlq list --tag cus_a')).toMatchObject({ code: 1, notes: expect.stringContaining('is off') });
+    expect(await without.run('dlq list --tag cus_a')).toMatchObject({
+      code: 1,
+      notes: expect.stringContaining('is off'),
+    });
   });
 });

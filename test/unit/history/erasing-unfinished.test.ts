@@ -47,7 +47,9 @@ describe('events erase', () => {
       code: 0,
       notes: expect.stringContaining('Not stopped: 1 event in the queue'),
     });
-    expect((await run('events erase --tag cus_7 --reason request')).notes).toMatch(/yet: 1 event.*\n +queued +queued q1/);
+    expect((await run('events erase --tag cus_7 --reason request')).notes).toMatch(
+      /yet: 1 event.*\n +queued +queued q1/,
+    );
   });
 });
 

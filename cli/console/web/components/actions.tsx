@@ -11,14 +11,23 @@ import { messageOf, post } from '../request.ts';
  */
 export interface Action {
   readonly kind: keyof typeof TEXTS;
-  readonly events: readonly EventRow[];
-  /** Set if `events` are the parked messages of this queue. */
+  readonly events: readonly Pick<EventRow, 'key' | 'source' | 'eventId' | 'parkReason'>[];
+  /** Set if `events` are messages of this queue. */
   readonly queue?: MessageQueue | undefined;
 }
+
+/** An action on the consumer's messages with these IDs. */
+export const messageAction = (kind: Action['kind'], ids: readonly string[]): Action => ({
+  kind,
+  queue: 'outbox',
+  events: ids.map((key) => ({ key, source: '', eventId: key, parkReason: null })),
+});
 
 /** What an action does to a message, where that differs from an event. */
 const MESSAGE_EFFECTS: Readonly<Record<MessageQueue, Partial<Record<Action['kind'], string>>>> = {
   outbox: {
+    retry: 'Each message gets one uncounted attempt when it next returns to the consumer, usually within five minutes.',
+    park: 'Each message is stopped, unless an attempt is running. You can then redrive or discard it.',
     redrive: 'Each message returns to the outbox queue. The consumer skips one that it has already applied.',
     discard:
       'Each message is deleted without being consumed, and so are its copies that still wait in the queue. This cannot be undone.',

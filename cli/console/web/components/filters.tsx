@@ -68,6 +68,17 @@ export function Filters({ session, query }: ViewProps): VNode {
         Release
         <input name="release" placeholder="All releases" spellcheck={false} onChange={apply} />
       </label>
+      {session.hasConsumer && (
+        <label>
+          Messages
+          <select name="messageStatus" onChange={apply}>
+            <option value="">Any or none</option>
+            {session.messageStatuses.map((status) => (
+              <option key={status}>{status}</option>
+            ))}
+          </select>
+        </label>
+      )}
     </div>
   );
 }

@@ -4,10 +4,11 @@ import { withParkedWebhooks } from '../../../records/parked-webhooks.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 import { useResource } from '../use-resource.ts';
-import type { Action } from './actions.tsx';
+import { type Action, messageAction } from './actions.tsx';
 import { ErrorDetails } from './error-details.tsx';
 import { Card } from './layout.tsx';
 import { Status, Time } from './values.tsx';
+import { MessageButtons } from './waiting-actions.tsx';
 
 interface Props {
   readonly session: Session;
@@ -30,11 +31,11 @@ export function Messages({ session, event, payloads, onChoose }: Props): VNode |
   function redrive({ id }: EventMessage): void {
     const parked = webhooks.data?.messages.filter(({ messageId }) => messageId === id) ?? [];
     if (parked.length > 0) onChoose({ kind: 'redrive', queue: 'deliveries', events: parked });
-    else onChoose({ kind: 'redrive', queue: 'outbox', events: [{ ...event, key: id, parkReason: null }] });
+    else onChoose(messageAction('redrive', [id]));
   }
 
   return (
-    <Card title="Messages">
+    <Card title="Messages" actions={<MessageButtons session={session} messages={messages} onChoose={onChoose} />}>
       {webhooks.error !== undefined && (
         <p class="notice warning">Parked outbound webhooks were not checked. {webhooks.error}</p>
       )}

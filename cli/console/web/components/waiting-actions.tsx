@@ -1,21 +1,25 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { EventRow, Session, WaitingEvents } from '../../../base/views.ts';
+import type { EventMessage, EventRow, Session, WaitingEvents, WaitingMessages } from '../../../base/views.ts';
 import { messageOf, type Query, request, withQuery } from '../request.ts';
-import { type Action, ActionDialog } from './actions.tsx';
+import { type Action, ActionDialog, messageAction } from './actions.tsx';
+
+const hintFor = ({ canWrite }: Session) => (canWrite ? undefined : 'Restart the console with --allow-writes');
 
 interface ButtonsProps {
   readonly session: Session;
   /** Text appended to each button's verb, such as ` all`. */
   readonly suffix: string;
   readonly isBusy?: boolean;
+  /** Set if the buttons act on outbox messages, which needs no history. */
+  readonly isForMessages?: boolean;
   readonly onChoose: (kind: 'retry' | 'park') => void;
 }
 
-function Buttons({ session: { canWrite, hasHistory }, suffix, isBusy = false, onChoose }: ButtonsProps): VNode {
-  const disabled = !canWrite || !hasHistory || isBusy;
-  const withHistory = canWrite ? undefined : 'Restart the console with --allow-writes';
-  const title = hasHistory ? withHistory : 'Needs event history';
+function Buttons({ session, suffix, isBusy = false, isForMessages = false, onChoose }: ButtonsProps): VNode {
+  const isSupported = session.hasHistory || isForMessages;
+  const disabled = !session.canWrite || !isSupported || isBusy;
+  const title = isSupported ? hintFor(session) : 'Needs event history';
   return (
     <>
       <button type="button" disabled={disabled} title={title} onClick={() => onChoose('park')}>
@@ -39,7 +43,51 @@ export const WaitingButtons = ({
   readonly onChoose: (action: Action) => void;
 }): VNode => <Buttons session={session} suffix="" onChoose={(kind) => onChoose({ kind, events: [event] })} />;
 
-/** Retry and Park for all waiting events that match the filters, not only those on the page. */
+/** The statuses of a message that cannot be parked. */
+const SETTLED = ['consumed', 'parked', 'discarded'];
+
+/** Retry and Park for the unfinished messages of one event. */
+export function MessageButtons({
+  session,
+  messages,
+  onChoose,
+}: {
+  readonly session: Session;
+  readonly messages: readonly EventMessage[];
+  readonly onChoose: (action: Action) => void;
+}): VNode | null {
+  if (!session.hasConsumer) return null;
+  function button(kind: 'retry' | 'park', label: string, isChosen: (status: string) => boolean): VNode | null {
+    const ids = messages.filter(({ status }) => isChosen(status)).map(({ id }) => id);
+    return ids.length === 0 ? null : (
+      <button
+        type="button"
+        class="small"
+        disabled={!session.canWrite}
+        title={hintFor(session)}
+        onClick={() => onChoose(messageAction(kind, ids))}
+      >
+        {label} {ids.length === 1 ? 'message' : 'messages'}
+      </button>
+    );
+  }
+  return (
+    <>
+      {button('park', 'Park', (status) => !SETTLED.includes(status))}
+      {button('retry', 'Retry', (status) => status === 'failed')}
+    </>
+  );
+}
+
+/** Asks the server what an action on everything that matches the filters would change. */
+async function select(kind: 'retry' | 'park', filters: Query, isForMessages: boolean) {
+  const path = isForMessages ? `api/waiting-messages/${kind}` : 'api/waiting-events';
+  const selected: WaitingEvents | WaitingMessages = await (await request(withQuery(path, filters), {})).json();
+  const action: Action = 'ids' in selected ? messageAction(kind, selected.ids) : { kind, events: selected.events };
+  return { action, command: selected.commands[kind], isTruncated: selected.isTruncated };
+}
+
+/** Retry and Park for all waiting events or messages that match the filters, not only those on the page. */
 export function AllWaitingButtons({
   session,
   filters,
@@ -54,19 +102,16 @@ export function AllWaitingButtons({
     notice?: string;
     isBusy?: boolean;
   }>({});
+  const isForMessages = filters['messageStatus'] !== undefined;
 
   async function choose(kind: 'retry' | 'park'): Promise<void> {
     setState({ isBusy: true });
     try {
-      const response = await request(withQuery('api/waiting-events', filters), {});
-      const { events, commands, isTruncated }: WaitingEvents = await response.json();
-      if (events.length === 0) setState({ notice: 'No waiting events match.' });
-      else if (!isTruncated) setState({ action: { kind, events } });
-      else
-        setState({
-          action: { kind, events },
-          notice: `Only the oldest ${events.length} were selected. For all, run: ${commands[kind]}`,
-        });
+      const { action, command, isTruncated } = await select(kind, filters, isForMessages);
+      const { length } = action.events;
+      if (length === 0) setState({ notice: `No waiting ${isForMessages ? 'messages' : 'events'} match.` });
+      else if (!isTruncated) setState({ action });
+      else setState({ action, notice: `Only the oldest ${length} were selected. For all, run: ${command}` });
     } catch (error) {
       setState({ notice: messageOf(error) });
     }
@@ -82,7 +127,13 @@ export function AllWaitingButtons({
       <span class="muted" role="status">
         {notice}
       </span>
-      <Buttons session={session} suffix=" all" isBusy={isBusy} onChoose={choose} />
+      <Buttons
+        session={session}
+        suffix={isForMessages ? ' messages' : ' all'}
+        isForMessages={isForMessages}
+        isBusy={isBusy}
+        onChoose={choose}
+      />
       {action !== undefined && <ActionDialog {...action} session={session} onClose={close} />}
     </>
   );

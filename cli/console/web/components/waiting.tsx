@@ -24,7 +24,9 @@ export function Waiting({ refreshMs }: { readonly refreshMs: number }): VNode {
           {messages !== undefined && (
             <Card title={`${messages.isCapped ? 'At least ' : ''}${plural(messages.count, 'message')} waiting`}>
               <ul class="list">
-                <Wait {...messages} name="Consumer" noun="message" hrefOf={hrefOfMessage} />
+                <Wait {...messages} name="Consumer" noun="message" hrefOf={hrefOfMessage}>
+                  <a href={href('events', { messageStatus: 'failed' })}>View their events</a>
+                </Wait>
               </ul>
             </Card>
           )}

@@ -30,7 +30,7 @@ export function Events({ session, query }: ViewProps): VNode {
 
   const actions = (
     <>
-      {filters['status'] === 'failed' && q === undefined && (
+      {(filters['messageStatus'] ?? filters['status']) === 'failed' && q === undefined && (
         <AllWaitingButtons session={session} filters={filters} onDone={page.reload} />
       )}
       {isFiltered && <a href={href('events')}>Clear filters</a>}
