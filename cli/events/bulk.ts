@@ -128,6 +128,21 @@ export async function previewAndRun<Event extends KnownEvent>(
 
 export const previewLine = (event: KnownEvent): string => summaryAsLine(summaryOf(event));
 
+/** Prints each item's result. On a screen it omits later successes, which would bury the preview and the skipped items. */
+export function createPrintResult(
+  terminal: Context['terminal'],
+  json: BulkOptions['json'],
+  items: 'events' | 'messages',
+): (ok: boolean, line: string) => void {
+  const maxListed = terminal.isOutputTerminal === true && json !== true ? PREVIEWED : Number.POSITIVE_INFINITY;
+  let done = 0;
+  return (ok, line) => {
+    if (!ok || done < maxListed) terminal.print(line);
+    else if (done === maxListed) terminal.note(`From here on, only skipped ${items} are listed.`);
+    if (ok) done += 1;
+  };
+}
+
 /** Acts on the candidates that are not skipped, in order, until it has succeeded for `total` of them. */
 export async function actOnEvents<Event extends KnownEvent>(
   {
@@ -141,8 +156,7 @@ export async function actOnEvents<Event extends KnownEvent>(
   context: Context,
 ): Promise<{ readonly code: ExitCode; readonly done: number }> {
   const { terminal } = context;
-  // On a screen, a line for every event would bury the preview and the skipped events.
-  const maxListed = terminal.isOutputTerminal === true && json !== true ? PREVIEWED : Number.POSITIVE_INFINITY;
+  const print = createPrintResult(terminal, json, 'events');
   let done = 0;
   let hasSkipped = false;
   let isExhausted = false;
@@ -160,9 +174,7 @@ export async function actOnEvents<Event extends KnownEvent>(
       if (acted === undefined) continue;
       const { key, ok, message } = acted;
       const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
-      if (!ok || done < maxListed)
-        terminal.print(json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
-      else if (done === maxListed) terminal.note('From here on, only skipped events are listed.');
+      print(ok, json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
       if (ok) {
         done += 1;
         run.advance(total);

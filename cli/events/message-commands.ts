@@ -8,7 +8,7 @@ import type { UnfinishedMessage } from '../records/unfinished-messages.ts';
 import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import type { BulkOptions } from './bulk.ts';
+import { type BulkOptions, createPrintResult } from './bulk.ts';
 import { inOrderOf, type MessageAction, type MessageCommand, skipOfMessage } from './control-messages.ts';
 
 const countOf = (count: number): string => plural(count, 'message');
@@ -27,7 +27,7 @@ const TEXTS = {
 };
 
 /** One line of a preview. */
-export function messageAsLine({ id, topic, status, inbox }: UnfinishedMessage): string {
+function messageAsLine({ id, topic, status, inbox }: UnfinishedMessage): string {
   const lastError = inbox?.row.lastError;
   const error = lastError === undefined ? '' : `  ${describeError(lastError)}`;
   return printable(`${shownStatus({ status, lastError }).padEnd(10)}  ${shellWord(id)} (${topic})${error}`);
@@ -56,6 +56,7 @@ export async function actOnMessages(
   if (chosen.length === 0) return isComplete ? EXIT.done : EXIT.unexpected;
   await confirm(terminal, `${verb} ${countOf(chosen.length)}?`, yes === true);
 
+  const print = createPrintResult(terminal, json, 'messages');
   let done = 0;
   const result = await runBulk(context, { rate, summary: () => `${countOf(done)} ${kind}.` }, async (run) => {
     let started = 0;
@@ -65,7 +66,7 @@ export async function actOnMessages(
       const { id, topic } = each;
       const message = skip === undefined ? kind : `skipped: ${skip.why}`;
       const line = { kind: skip === undefined ? kind : 'skipped', id, topic, message };
-      terminal.print(json === true ? asJsonLine(line) : printable(`${shellWord(id)}  ${message}`));
+      print(skip === undefined, json === true ? asJsonLine(line) : printable(`${shellWord(id)}  ${message}`));
       if (skip === undefined) {
         done += 1;
         run.advance(chosen.length);

@@ -145,6 +145,17 @@ describe('events park --messages', () => {
     expect((await run('doctor --no-probes')).printed.join('\n')).not.toContain('outbox messages');
   });
 
+  it('lists only the first 20 results in a terminal', async () => {
+    const { pay, operate } = await aMailer();
+    await pay(...Array.from({ length: 21 }, (_, n) => `e${n}`));
+    const operator = operate();
+    Object.assign(operator.context.terminal, { isOutputTerminal: true });
+
+    await operator.run('events', 'park', '--messages', '--all', '--yes');
+
+    expect([operator.printed.length, operator.noted]).toEqual([20, expect.arrayContaining(['21 messages parked.'])]);
+  });
+
   it('explains a filter that matches no event', async () => {
     const { run } = await anOutage();
 
