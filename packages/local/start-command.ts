@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { contextOption } from '../../cli/base/context-option.ts';
 import type { Notice } from './follow-changes.ts';
 import type { LocalAwsOptions } from './local-aws-options.ts';
 import { DEFAULT_SECRETS_FILE, readDefaultSecretValues, readSecretValues } from './secrets/read-secret-values.ts';
@@ -50,7 +51,7 @@ export const buildStartCommand = (name = 'npx oncehook start'): Command =>
       '--secrets <file>',
       `JSON file with values for the keys of the secrets prop (default: ${DEFAULT_SECRETS_FILE})`,
     )
-    .option('-c, --context <key=value>', 'CDK context value; repeatable', parseContext)
+    .addOption(contextOption())
     .option('--no-console', 'do not serve the web console')
     .addOption(new Option('--dynamodb-endpoint <url>', 'deprecated: use --dynamodb').env('ONCEHOOK_DYNAMODB_ENDPOINT'))
     .option('--sources <file>', "deprecated: set the construct's entry prop")
@@ -99,10 +100,4 @@ function parsePort(text: string): number {
   if (text === '' || !Number.isInteger(port) || port < 0 || port > 65_535)
     throw new InvalidArgumentError('Expected a port from 0 to 65535.');
   return port;
-}
-
-function parseContext(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
-  const [key = '', ...value] = text.split('=');
-  if (key === '' || value.length === 0) throw new InvalidArgumentError('Expected key=value.');
-  return { ...before, [key]: value.join('=') };
 }

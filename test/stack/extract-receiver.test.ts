@@ -78,7 +78,7 @@ function addShop(scope: Construct, { env }: StackProps = {}) {
 }
 
 async function take(app: App, wanted?: string) {
-  const stacks = await readAssembly(app.synth().directory);
+  const stacks = readAssembly(app.synth().directory);
   const taken = extractReceiver(stacks, findReceiver(stacks, wanted));
   return { ...taken, spec: readStackSpec(taken.template, PLACE) };
 }

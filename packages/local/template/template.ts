@@ -1,3 +1,5 @@
+import { listOf, recordOf } from '../../../cli/base/json-values.ts';
+
 /** One resource of a CloudFormation template. */
 export interface Resource {
   readonly logicalId: string;
@@ -63,9 +65,4 @@ export const isNestedStack = ({ type, metadata }: Resource): boolean =>
 /** Returns the local name of a nested stack, from its parent's name and its logical ID. */
 export const nestedStackName = ({ stackName }: Template, logicalId: string): string => `${stackName}-${logicalId}`;
 
-/** Returns the value as an object, or an empty object if it is not one. */
-export const recordOf = (value: unknown): Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.fromEntries(Object.entries(value)) : {};
-
-/** Returns the value if it is an array, and otherwise an empty array. */
-export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+export { listOf, recordOf };

@@ -69,13 +69,13 @@ it('cdk.json and cdk.context.json may start with a byte order mark', async () =>
 
 it.each([
   ['without a cdk.json', {}, /^there is no cdk\.json in .*: run this command in the folder of your CDK app$/],
-  ['with a trailing comma in cdk.json', { 'cdk.json': '{ "app": "true", }' }, /cdk\.json cannot be read: /],
+  ['with a trailing comma in cdk.json', { 'cdk.json': '{ "app": "true", }' }, /^Cannot read \S*cdk\.json: /],
   ['without an app in cdk.json', { 'cdk.json': {} }, /cdk\.json has no "app"/],
   ['with an app that writes no stack', { 'cdk.json': { app: 'true' } }, /^`true` did not synthesize a stack/],
   [
     'with an app that writes a truncated manifest',
     { 'cdk.json': { app: 'mkdir -p "$CDK_OUTDIR" && printf \'{ "artifacts": \' > "$CDK_OUTDIR/manifest.json"' } },
-    /^\S*manifest\.json cannot be read: .*$/,
+    /^Cannot read \S*manifest\.json: .*$/,
   ],
   [
     'with an app that fails with an Oncehook error',
