@@ -98,6 +98,15 @@ export default defineConfig({
         },
       },
       {
+        test: {
+          name: 'terraform',
+          include: ['test/deploy/terraform/*.test.ts'],
+          globalSetup: ['test/deploy/python.ts'],
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
+        },
+      },
+      {
         extends: true,
         test: { name: 'console', include: ['test/console/*.test.ts'], globalSetup: ['test/support/runtime-setup.ts'] },
       },

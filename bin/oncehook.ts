@@ -10,6 +10,7 @@ import { createInterruption } from '../cli/terminal/interruption.ts';
 import { openResendLog } from '../cli/terminal/resend-log.ts';
 import { startEmulator } from '../cli/terminal/start-emulator.ts';
 import { createProcessTerminal, operatorName } from '../cli/terminal/terminal.ts';
+import { writePackage } from '../cli/terminal/write-package.ts';
 import { createGet, createPost } from '../lambda/adapters/http/request.ts';
 import { systemChance, systemClock } from '../lambda/adapters/system.ts';
 import { seconds } from '../lambda/core/time.ts';
@@ -44,6 +45,11 @@ void run(process.argv.slice(2), {
   hasApp: existsSync(resolve(project, 'cdk.json')),
   createProject: (folder, template) => createProject(folder, root, version, template),
   startEmulator: (options) => startEmulator(project, options, root),
+  async synthesize(values, use) {
+    const { synthesizeApp } = await import('../cli/terminal/synthesize-app.ts');
+    return synthesizeApp(project, values, use);
+  },
+  writePackage,
   // ONCEHOOK_SOURCES is the deprecated name of ONCEHOOK_ENTRY.
   async loadSources(entry = process.env['ONCEHOOK_SOURCES']) {
     const state = readState();

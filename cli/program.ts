@@ -8,6 +8,7 @@ import { addEventsCommand } from './events/command.ts';
 import { addInboxCommand } from './inbox/command.ts';
 import { addInitCommand } from './init/command.ts';
 import { addOutboxCommand } from './outbox/command.ts';
+import { addPackageCommand } from './package/command.ts';
 import { addPauseCommands } from './pause/command.ts';
 import { addPostgresCommand } from './postgres/command.ts';
 import { addReconcileCommand } from './reconcile/command.ts';
@@ -53,6 +54,7 @@ export function createProgram(base: Context, end: (code: ExitCode) => void): Com
   addInitCommand(program, context, end);
   addStartCommand(program, context, end);
   addSendCommand(program, context, end);
+  addPackageCommand(program, context, end);
   addSecretCommand(program, context, end);
   addStatsCommand(program, context, end);
   addConsoleCommand(program, context, end);

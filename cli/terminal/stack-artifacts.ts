@@ -23,7 +23,7 @@ export interface StackArtifact {
   readonly environment: string;
   readonly properties: Fields;
   /** The artifacts that must be deployed first: asset manifests and other stacks. */
-  readonly dependencies: readonly Fields[];
+  readonly dependencies: readonly { readonly id: string; readonly type: unknown; readonly properties: Fields }[];
   readonly metadata: readonly MetadataEntry[];
 }
 
@@ -43,7 +43,10 @@ export function listStackArtifacts(folder: string): readonly StackArtifact[] {
       path: String(artifact['displayName'] ?? id).replace(/ \([\w-]+\)$/, ''),
       environment: String(artifact['environment']),
       properties,
-      dependencies: listOf(artifact['dependencies']).map((other) => recordOf(artifacts[String(other)])),
+      dependencies: listOf(artifact['dependencies']).map((other) => {
+        const { type, properties: its } = recordOf(artifacts[String(other)]);
+        return { id: String(other), type, properties: recordOf(its) };
+      }),
       metadata: readMetadata(artifact, folder),
     };
   });

@@ -6,6 +6,7 @@ import type { Account, DeploymentTarget, Session, SessionOptions } from '../aws/
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import type { LocalState } from '../base/local-state.ts';
 import type { ResendLog, Terminal } from '../base/ports.ts';
+import type { SynthesizedApp } from '../base/synthesized-app.ts';
 import type { Template } from '../base/templates.ts';
 
 /** The I/O available to commands. */
@@ -23,6 +24,10 @@ export interface Context {
   createProject(folder: string, template?: Template): void;
   /** Runs the local emulator for this project's app. @throws UserError if the emulator is not installed. */
   startEmulator(options: readonly string[]): Promise<void>;
+  /** Synthesizes this project's app with these context values. Its assets exist until `use` returns. @throws UserError */
+  synthesize<T>(values: Readonly<Record<string, string>>, use: (app: SynthesizedApp) => T): Promise<T>;
+  /** Writes the files of a package, by name. @throws UserError */
+  writePackage(folder: string, files: ReadonlyMap<string, Uint8Array>): void;
   /**
    * Loads the application's sources.
    *

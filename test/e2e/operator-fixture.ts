@@ -316,6 +316,8 @@ export async function operate(who: Who, args: readonly string[], stdin = '') {
       hasApp: true,
       createProject: () => {},
       startEmulator: async () => {},
+      synthesize: () => Promise.reject(new Error('the test expected no synthesis')),
+      writePackage: () => {},
       loadSources: async () => (args.includes('hub') ? hubSources : loadSources(entry)),
       readLocalState: () => undefined,
       readFile: async () => Buffer.from(''),

@@ -43,6 +43,10 @@ export function anOperator(changes: Partial<Context> & { readonly stdin?: string
       throw new Error('the test expected no project');
     },
     startEmulator: refuse('startEmulator'),
+    synthesize: refuse('synthesize'),
+    writePackage: () => {
+      throw new Error('the test expected no package');
+    },
     loadSources: async () => sources,
     readLocalState: () => undefined,
     readFile: readBody,

@@ -58,6 +58,7 @@ describe('CLI output', () => {
     ['help', ['--help']],
     ['help-init', ['init', '--help']],
     ['help-start', ['start', '--help']],
+    ['help-package', ['package', '--help']],
     ['help-send', ['send', '--help']],
     ['help-secret', ['secret', '--help']],
     ['help-secret-drop', ['secret', 'drop', '--help']],

@@ -13,7 +13,7 @@ const LAYERS = [
   ['aws'],
   ['toolkit'],
   ['records'],
-  ['dlq', 'inbox', 'init', 'outbox', 'pause', 'postgres', 'secret', 'send', 'sequence', 'start'],
+  ['dlq', 'inbox', 'init', 'outbox', 'package', 'pause', 'postgres', 'secret', 'send', 'sequence', 'start'],
   ['doctor', 'events', 'reconcile', 'stats'],
   ['console'],
   ['program.ts', 'run.ts'],

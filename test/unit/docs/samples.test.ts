@@ -17,6 +17,8 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/guides/postgres.md js': 'test/postgres/support/guide.ts',
   'docs/guides/postgres.md sql': 'test/postgres/support/guide.ts',
   'docs/guides/route-checklist.md diff': 'test/postgres/ambient/checklist.test.ts',
+  'docs/guides/terraform-and-sam.md hcl': 'test/deploy/terraform/sample.test.ts',
+  'docs/guides/terraform-and-sam.md yaml': 'test/deploy/package.test.ts',
   'docs/guides/testing.md text': 'test/unit/docs/ordering-guide.test.ts',
   'docs/guides/tutorial.md diff': 'test/deploy/tutorial.test.ts',
   'docs/guides/tutorial.md js': 'test/deploy/tutorial.test.ts',

@@ -1,0 +1,109 @@
+/** Deploys packages with plain CloudFormation calls, and checks the SAM sample of docs/guides/terraform-and-sam.md. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  CreateStackCommand,
+  DescribeStacksCommand,
+  GetStackPolicyCommand,
+  UpdateStackCommand,
+} from '@aws-sdk/client-cloudformation';
+import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
+import { afterAll, beforeAll, expect, inject, it } from 'vitest';
+import { aFolder } from '../stack/a-folder.ts';
+import { type DeployTarget, startEmulator } from './deploy-target.ts';
+import { BUCKET, type BuiltPackage, buildPackage, openAccount, sampleOf, succeed } from './packaged-project.ts';
+
+let place: DeployTarget;
+let account: Awaited<ReturnType<typeof openAccount>>;
+let first: BuiltPackage;
+let changed: BuiltPackage;
+let rebuilt: BuiltPackage;
+beforeAll(async () => {
+  place = await startEmulator();
+  account = await openAccount(place);
+  first = await buildPackage(1);
+  changed = await buildPackage(100);
+  rebuilt = await buildPackage(1, 'umask 077 && export TZ=Pacific/Kiritimati');
+});
+afterAll(() => place.close());
+
+const parametersOf = (values: Readonly<Record<string, string>>) =>
+  Object.entries(values).map(([ParameterKey, ParameterValue]) => ({ ParameterKey, ParameterValue }));
+
+async function completed(StackName: string): Promise<void> {
+  const describe = async () =>
+    (await account.cloudFormation.send(new DescribeStacksCommand({ StackName }))).Stacks?.[0];
+  await expect
+    .poll(async () => (await describe())?.StackStatus, { interval: 200, timeout: 200_000 })
+    .not.toMatch(/PROGRESS/);
+  const { StackStatus, StackStatusReason } = (await describe()) ?? {};
+  expect(StackStatus, StackStatusReason).toMatch(/^(CREATE|UPDATE)_COMPLETE$/);
+}
+
+it('builds the same bytes in another folder, time zone and umask', () => {
+  const differing = Object.entries(first.files).filter(([name, bytes]) => !rebuilt.files[name]?.equals(bytes));
+
+  expect(rebuilt.manifest).toEqual(first.manifest);
+  expect(differing.map(([name]) => name)).toEqual([]);
+});
+
+it('deploys a package without a bootstrap, upgrades it and rolls it back, and recognizes duplicates throughout', async () => {
+  const { cloudFormation, dynamoDb } = account;
+  await dynamoDb.send(
+    new CreateTableCommand({
+      TableName: 'accounts',
+      BillingMode: 'PAY_PER_REQUEST',
+      AttributeDefinitions: [{ AttributeName: 'accountId', AttributeType: 'S' }],
+      KeySchema: [{ AttributeName: 'accountId', KeyType: 'HASH' }],
+    }),
+  );
+
+  await account.expectUpgradeAndRollback([first, changed, rebuilt], async (built) => {
+    const { manifest, files } = built;
+    const input = {
+      StackName: manifest.stack,
+      TemplateURL: `https://s3.amazonaws.com/${BUCKET}/${manifest.template}`,
+      StackPolicyBody: String(files[manifest.stackPolicy]),
+      Capabilities: ['CAPABILITY_IAM' as const],
+      Parameters: parametersOf({ AssetBucket: BUCKET, AccountsTable: 'accounts' }),
+    };
+    if (built === first) await cloudFormation.send(new CreateStackCommand(input));
+    else await cloudFormation.send(new UpdateStackCommand(input));
+    await completed(manifest.stack);
+  });
+
+  const { StackPolicyBody } = await cloudFormation.send(new GetStackPolicyCommand({ StackName: 'Webhooks' }));
+  expect(StackPolicyBody).toContain('Update:Replace');
+});
+
+it("nests a package in the SAM sample, whose output selects it for the operator's commands", async () => {
+  await account.upload(first);
+  await account.cloudFormation.send(
+    new CreateStackCommand({
+      StackName: 'Shop',
+      // MiniStack lacks the SAM translator, and the sample has no resource that needs it.
+      TemplateBody: sampleOf('yaml').replace(/^Transform: .*/m, ''),
+      Capabilities: ['CAPABILITY_IAM'],
+      Parameters: parametersOf({ AssetBucket: BUCKET, PackageTemplate: first.manifest.template }),
+    }),
+  );
+  await completed('Shop');
+  const { StripeUrl, WebhooksStack } = await account.outputsOf('Shop');
+
+  await account.oncehook(`secret set stripe --stack ${WebhooksStack}`);
+
+  expect(await account.send(StripeUrl, 'evt_nested')).toBe('processed');
+  expect(await account.oncehook(`inbox show stripe evt_nested --json --stack ${WebhooksStack}`)).toContain(
+    '"status":"processed"',
+  );
+});
+
+it('the SAM sample and a packaged template pass cfn-lint', async () => {
+  const folder = aFolder();
+  writeFileSync(join(folder, 'sam.yaml'), sampleOf('yaml'));
+  writeFileSync(join(folder, 'package.json'), first.files[first.manifest.template] ?? '');
+  // Ignore W3005: CDK adds a redundant DependsOn for a role that is already referenced.
+  const lint = `${join(inject('pythonPrograms'), 'cfn-lint')} --ignore-checks W3005 --template sam.yaml package.json`;
+
+  expect(await succeed(lint, folder, {})).toBe('');
+});
