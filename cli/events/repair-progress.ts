@@ -5,6 +5,7 @@ import { plural } from '../base/printable.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, statusOf } from '../records/event-summary.ts';
 import { searchHistory } from '../records/search-history.ts';
+import { isClearedForRerun } from '../records/sent-mark.ts';
 
 /** Each repair that is not discarded is in one count. `messages` counts the outbox messages of the applied ones. */
 export interface RepairProgress {
@@ -38,7 +39,7 @@ function stateOf(repair: RecordedEvent): Exclude<keyof RepairProgress, 'messages
   if (row !== undefined && isFinished(row)) return 'applied';
   if (row?.status === 'claimed') return 'running';
   if (row !== undefined && isPossiblyApplied(row)) return 'possiblyApplied';
-  const status = statusOf(repair);
+  const status = isClearedForRerun(repair) ? 'cleared' : statusOf(repair);
   if (status === 'discarded') return undefined;
   return status === 'parked' ? 'parked' : 'waiting';
 }

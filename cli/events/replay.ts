@@ -8,7 +8,7 @@ import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { FOR_REPLAY } from '../../lambda/core/queue/wait-state.ts';
-import { toIso } from '../../lambda/core/time.ts';
+import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
 import { suggest } from '../base/suggest.ts';
@@ -16,6 +16,7 @@ import { effectsOfRerun, ORDERED_REPLAY, requireClearable, suggestRedrive, tryCl
 import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../records/event-summary.ts';
 import type { RepairSummary } from '../records/find-repairs.ts';
+import { isWaitingInQueue, lastClearOf } from '../records/sent-mark.ts';
 import { markQueued } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 import type { ActionResult } from './resolve-parked.ts';
@@ -27,7 +28,7 @@ const describeWaiting = ({ source, eventId }: InboxRow): string =>
 /** @returns what the operator must know before confirming. @throws UserError if the event cannot be replayed. */
 export function checkReplay(
   event: KnownEvent,
-  now: number,
+  now: EpochMs,
   hasOrder: boolean,
   repairs: readonly RepairSummary[],
 ): readonly string[] {
@@ -40,6 +41,7 @@ export function checkReplay(
       `This is a whole batch. Replay its events individually, or use: ${suggestRedrive(summaryOf(event))}`,
     );
   }
+  if (isWaitingInQueue(event, now)) return ['A replay of this event is already queued, so it is not sent again.'];
   const repaired = repairs.flatMap(describeRepair);
   if (inbox === undefined) {
     return [
@@ -73,16 +75,22 @@ export async function replaySelected(
     : { key, ok: false, message: 'skipped: it changed after it was selected' };
 }
 
-/** @returns `false` if the inbox row has changed since `event` was read. Nothing is queued then. */
+/**
+ * Sends nothing if an earlier replay's message is still waiting.
+ *
+ * @returns `false` if the inbox row has changed since `event` was read. Nothing is queued then.
+ */
 export async function replayEvent(
   { deployment, history, inbox, clock }: HistoryServices,
   event: KnownEvent,
   stored: StoredEvent,
   decision: AuditInfo,
 ): Promise<boolean> {
+  if (isWaitingInQueue(event, clock.now())) return true;
   const queue = await deployment.queue('events');
   const body = await history.toMessage({ ...stored, wait: FOR_REPLAY });
   let { record } = event;
+  let clearedAt = lastClearOf(event);
   if (event.inbox === undefined) {
     if (record?.rowKey !== undefined) {
       // The new inbox row is keyed by the current event ID, so remove the record's pointer to a row under an earlier
@@ -98,10 +106,14 @@ export async function replayEvent(
       entry,
     );
     if (created === 'changed') return false;
+    clearedAt = epochMs(Date.parse(entry.at));
   } else if (event.inbox.row.status !== 'cleared') {
-    if ((await tryClear(inbox, clock, event.inbox, decision)) === undefined) return false;
+    const entry = await tryClear(inbox, clock, event.inbox, decision);
+    if (entry === undefined) return false;
+    clearedAt = epochMs(Date.parse(entry.at));
   }
   await queue.send({ body, attributes: {}, fifo: undefined, tenant: stored.source });
-  if (record !== undefined) await markQueued(history, record, clock.now());
+  const at = clock.now();
+  if (record !== undefined) await markQueued(history, { ...record, sent: { at, clearedAt } }, at);
   return true;
 }

@@ -45,7 +45,10 @@ export async function runCorrection(
   for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
   if (isStopped(await (await services.deployment.worker()).state()))
     terminal.note(`The worker is paused, so the events will run after: ${suggest('resume')}`);
-  const missed = { why: 'No longer selected', isExpected: true } as const;
+  const missed = {
+    why: 'Changed after the preview, for example by another run, and not queued by this one',
+    isExpected: true,
+  } as const;
   const explanation = explainSelection(plan.verb, services, watched, terminal);
   const code = await previewAndRun({ ...plan, kind: 'queued', explanation, missed }, options, context);
   return unrecorded.length === 0 ? code : EXIT.unexpected;

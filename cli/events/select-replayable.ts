@@ -9,6 +9,7 @@ import { type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/ev
 import { findRepairs, keysOf } from '../records/find-repairs.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import type { EventFilter } from '../records/search-history.ts';
+import { isWaitingInQueue } from '../records/sent-mark.ts';
 import type { Candidate, Skip } from './bulk.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
 
@@ -41,6 +42,8 @@ export async function* selectReplayable(
     if (statusOf(event) === 'parked') return { why: `their replay is parked. See why with: ${suggest('dlq list')}` };
     if (!isProcessed && inbox.row.status !== 'cleared')
       return { why: 'their replay is running, or waiting for a retry', isExpected: true };
+    if (isWaitingInQueue(event, services.clock.now()))
+      return { why: 'their replay is already queued', isExpected: true };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
       return { why: 'the deployment has no handler for their type' };
     if (!hasPayload(event)) return NO_PAYLOAD;

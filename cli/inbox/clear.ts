@@ -16,7 +16,7 @@ import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts'
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { isRepairSource } from '../../lambda/core/repair.ts';
+import { isRepairSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -161,6 +161,12 @@ export async function tryClear(
 export const changedMeanwhile = (): UserError =>
   new UserError('The event changed after it was shown. Nothing was done; run the command again.');
 
+/** Explains how to run a cleared repair. */
+export function repairAdvice({ source }: Pick<InboxRow, 'source' | 'eventId'>): string {
+  const repair = suggest('events repair --release RELEASE', repairNameOf(source) ?? '');
+  return `run ${ifJson('oncehook events repair', `\`${repair}\``)} again, with the same selection`;
+}
+
 /**
  * Explains how to make the provider resend an event.
  *
@@ -175,10 +181,7 @@ export function redeliveryAdvice(
     const redrive = ifJson('oncehook dlq redrive --queue outbox', `\`${suggestRedrive({ source, eventId })}\``);
     return `redrive its message with ${redrive}, or dispatch it again`;
   }
-  if (isRepairSource(source.name)) {
-    const repair = ifJson('oncehook events repair', `\`${suggest('events repair --release RELEASE', 'NAME')}\``);
-    return `run ${repair} again, with the same selection`;
-  }
+  if (isRepairSource(source.name)) return repairAdvice({ source: source.name, eventId });
   switch (source.provider.name) {
     // https://docs.stripe.com/webhooks/process-undelivered-events, https://docs.stripe.com/cli/events/resend
     case 'stripe':

@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { INBOX_STATUSES, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { residueOf } from '../base/pasted-text.ts';
-import { printable, printableInResult, shellWord } from '../base/printable.ts';
+import { printableInResult } from '../base/printable.ts';
 import { createSeenValues } from '../base/seen-values.ts';
 import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
 import { openEventServices } from '../records/event-services.ts';
@@ -15,12 +15,14 @@ import { summaryOf } from '../records/event-summary.ts';
 import { findEvent, isOwnSource } from '../records/find-event.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import { listInbox, sampleInbox } from '../records/list-rows.ts';
+import { nameOf, summaryAsLine } from '../records/report.ts';
 import { LIST_HEADER, listedAsJson, listedAsText, rowAsJson, rowAsText } from '../records/row-report.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { openTarget, type TargetOptions, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
-import { clearEvent, consequencesOf, redeliveryAdvice, requireClearable } from './clear.ts';
+import { clearEvent, consequencesOf, redeliveryAdvice, repairAdvice, requireClearable } from './clear.ts';
+import { findUnclaimedRepair } from './clear-repair.ts';
 
 /** Effectively unlimited. */
 const MAX_LINES = 1_000_000;
@@ -205,6 +207,13 @@ async function clear(named: EventName, options: ClearOptions, context: Context):
   const audit = { by: options.by ?? context.operatorName(), reason: options.reason };
   requireAuditInfo(audit);
   const deployment = await openTarget(options, context);
+  const unclaimed = await findUnclaimedRepair(deployment, clock, named);
+  if (unclaimed !== undefined) {
+    const repair = summaryOf(unclaimed.repair);
+    terminal.note(summaryAsLine(repair));
+    await confirm(terminal, `Clear ${nameOf(repair)}?`, options.yes === true);
+    return reportClear(repair, await unclaimed.clear(audit), repairAdvice(repair), options, context);
+  }
   const record = await findRecord(deployment, named, options, context);
   const sourceName = named.source ?? record.row.source;
   // Clearing an event of a removed source is pointless, because it can never be delivered again.
@@ -218,16 +227,22 @@ async function clear(named: EventName, options: ClearOptions, context: Context):
   for (const line of rowAsText(record)) terminal.note(line);
   const hasOrder = isOrdered(await deployedSources(deployment), sourceName, [record.row.type]);
   for (const line of consequencesOf(record, hasOrder)) terminal.note(`- ${line}`);
-  const name = printable(`${record.row.source} ${shellWord(record.row.eventId)}`);
-  await confirm(terminal, `Clear ${name}?`, options.yes === true);
+  await confirm(terminal, `Clear ${nameOf(record.row)}?`, options.yes === true);
   const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
+  return reportClear(record.row, entry, redeliveryAdvice(source, record.row.eventId), options, context);
+}
 
-  const redeliver = printableInResult(redeliveryAdvice(source, record.row.eventId));
-  if (options.json === true) {
-    const { source: of, eventId: id } = record.row;
-    terminal.print(JSON.stringify({ kind: 'cleared', source: of, eventId: id, ...entry, redeliver }));
-  } else {
-    terminal.print(`Cleared ${name} (was ${entry.was}).`);
+function reportClear(
+  { source, eventId }: Pick<InboxRow, 'source' | 'eventId'>,
+  entry: HistoryEntry,
+  advice: string,
+  { json }: ClearOptions,
+  { terminal }: Context,
+): ExitCode {
+  const redeliver = printableInResult(advice);
+  if (json === true) terminal.print(JSON.stringify({ kind: 'cleared', source, eventId, ...entry, redeliver }));
+  else {
+    terminal.print(`Cleared ${nameOf({ source, eventId })}${entry.was === 'cleared' ? '' : ` (was ${entry.was})`}.`);
     terminal.print(`To redeliver it: ${redeliver}`);
   }
   return EXIT.done;

@@ -63,6 +63,8 @@ export interface HistoryRecord {
   readonly backfillUntil?: EpochMs | undefined;
   readonly parkReason?: ParkReason | undefined;
   readonly redrivenAt?: EpochMs | undefined;
+  /** Written after the message of a repair or replay was sent. `clearedAt` is the row's last clear at that time. */
+  readonly sent?: { readonly at: EpochMs; readonly clearedAt?: EpochMs | undefined } | undefined;
   /** Oldest first. */
   readonly failures?: readonly FailedAttempt[] | undefined;
   /** The route's responses to forwarded attempts, oldest first. */

@@ -3,8 +3,10 @@ import { days, toIso } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
 import { type Handler, type OrderRule, Permanent } from '../../../lambda/oncehook.ts';
+import { sdkError } from '../../support/protocol.ts';
 import { startRoute } from '../../support/route-server.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
+import { isHistoryCall } from './a-history.ts';
 
 const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
 const ONCE_MORE = { before: 1, b1: 11, b2: 11, after: 1 };
@@ -35,7 +37,14 @@ describe('events replay with filters', () => {
 
   it("parks the second run's messages if they wait in the queue for longer than the dedup window", async () => {
     const h = await aBadRelease();
+    // Without the marks, the second run sends both events again.
+    h.stage.intercept((call) =>
+      isHistoryCall(call) && call.name.startsWith('UpdateItem')
+        ? { before: sdkError('ConditionalCheckFailedException') }
+        : undefined,
+    );
     await h.run(REPLAY);
+    h.stage.intercept(() => undefined);
     await h.run(REPLAY);
     await h.work();
     await h.work();

@@ -181,7 +181,7 @@ describe('the time before history began', () => {
     await h.workAll();
     h.release('fixed', TENFOLD);
     enableHistoryLate(h);
-    const [, option] = /give that time with (--[\w-]+)/.exec((await h.run(REPAIR)).notes) ?? [];
+    const [, option] = /give that time with (--[\w-]+)/.exec((await h.run(`${REPAIR} --type other`)).notes) ?? [];
 
     const { code, printed } = await h.run(`${REPAIR} ${option} ${deployedAt}`);
 

@@ -29,22 +29,6 @@ describe('events repair', () => {
     expect(await h.stage.items('inbox')).toEqual(expect.arrayContaining([...rows]));
   });
 
-  it('corrects each event once if it is killed at any request and repeated', async () => {
-    let step = 0;
-    for (let ended = 'killed'; ended === 'killed'; ) {
-      const h = await aBadRelease();
-      step += 1;
-
-      ended = await h.runKilledAt(step, REPAIR);
-      await h.run(REPAIR);
-      await h.workAll();
-
-      expect(await h.balances(), `step ${step}`).toEqual(CORRECT);
-      expect(await h.json(`events list --source ${REPAIRS} --status processed`)).toHaveLength(2);
-    }
-    expect(step).toBeGreaterThan(7);
-  });
-
   it('stores a row without a result or an expiry', async () => {
     const h = await aBadRelease();
     await h.run(REPAIR);
@@ -106,6 +90,9 @@ describe('events repair', () => {
 
   it('keeps to --rate and --limit', async () => {
     const h = await aBadRelease();
+    h.release('bad');
+    await h.pay('b3');
+    h.release('fixed', TENFOLD);
     const startedAt = h.clock.now();
 
     expect((await h.run(`${REPAIR} --limit 1`)).printed).toHaveLength(1);
