@@ -3,6 +3,7 @@ import { buildResetSequence, decodeSequence, repairSwitchKey } from '../../lambd
 import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import type { SequenceReset, SequenceRow } from '../../lambda/core/inbox/sequence.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 export type OperatorSequences = ReturnType<typeof createOperatorSequences>;
@@ -29,16 +30,27 @@ export function createOperatorSequences(table: DynamoTable) {
   async function update(input: Omit<UpdateItemCommandInput, 'TableName'>): Promise<void> {
     await ask('UpdateItem', () => table.client.send(new UpdateItemCommand({ TableName: table.table, ...input })));
   }
+  const repairSources = async (): Promise<readonly string[]> =>
+    (await get(REPAIRS_KEY, true))?.['sources']?.SS?.toSorted() ?? [];
   return {
     read,
-    repairSources: async (): Promise<readonly string[]> =>
-      (await get(REPAIRS_KEY, true))?.['sources']?.SS?.toSorted() ?? [],
-    addRepairSources: (sources: readonly string[]): Promise<void> =>
-      update({
+    repairSources,
+    /** Also records when each new one was first run. A source that release 0.4.0 added gets no time. */
+    async addRepairSources(sources: readonly string[], now: EpochMs): Promise<void> {
+      const known = await repairSources();
+      const added = sources.filter((source) => !known.includes(source));
+      if (added.length === 0) return;
+      await update({
         Key: REPAIRS_KEY,
-        UpdateExpression: 'ADD sources :sources',
-        ExpressionAttributeValues: { ':sources': { SS: [...sources] } },
-      }),
+        UpdateExpression: `SET ${added.map((_, n) => `#s${n} = if_not_exists(#s${n}, :now)`).join(', ')} ADD sources :sources`,
+        ExpressionAttributeNames: Object.fromEntries(added.map((source, n) => [`#s${n}`, source])),
+        ExpressionAttributeValues: { ':sources': { SS: added }, ':now': { N: String(now) } },
+      });
+    },
+    async repairFirstRunAt(source: string): Promise<EpochMs | undefined> {
+      const at = (await get(REPAIRS_KEY, true))?.[source]?.N;
+      return at === undefined ? undefined : epochMs(Number(at));
+    },
     async readRepairStop(name: string): Promise<RepairStop | undefined> {
       const stop = (await get(repairSwitchKey(name), true))?.['stopped']?.M;
       return stop && { by: stop['by']?.S ?? '', at: stop['at']?.S ?? '' };

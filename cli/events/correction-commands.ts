@@ -1,6 +1,7 @@
 /** `events repair` and `events replay`, the two ways to correct events that were applied wrongly. */
 
 import { type Command, Option } from 'commander';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
@@ -28,6 +29,7 @@ import { hasFilter, withApplicationOptions, withFilterOptions } from './filter-o
 import { type RepairOptions, repair } from './repair-command.ts';
 import { checkReplay, replayEvent, replaySelected } from './replay.ts';
 import { type CorrectionOptions, openCorrection, runCorrection } from './run-correction.ts';
+import { requireApplicationFilter } from './select-applied.ts';
 import { selectReplayable } from './select-replayable.ts';
 import { openHistory } from './write-commands.ts';
 
@@ -48,11 +50,14 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
       "Queues one of a source's `repairs` for each selected event, oldest first. The events are not applied again.",
     )
     .argument('<name>', "the repair's key in `repairs`")
+    .argument('[ids...]', 'event IDs, to repair only those events')
     .addOption(new Option('--stop', 'park every repair of this name that has not started').conflicts('resume'))
     .option('--resume', 'allow a stopped repair to run again')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', REPAIR_HELP)
-    .action(async (name: string, options: RepairOptions) => end(await repair(name, options, context)));
+    .action(async (name: string, ids: string[], options: RepairOptions) =>
+      end(await repair(name, ids, options, context)),
+    );
 
   withAuditOptions(withOptionalEventArguments(add('replay')))
     .summary('apply events again')
@@ -78,6 +83,9 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
 }
 
 async function replayMany(decision: AuditInfo, options: CorrectionOptions, context: Context): Promise<ExitCode> {
+  requireApplicationFilter(options);
+  if (isRepairSource(options.source ?? ''))
+    throw new UserError('This command selects events, not repairs. Nothing was changed.');
   const opened = await openCorrection(options, context);
   const { services, filter, sources } = opened;
   if (filter.release !== undefined && filter.release === (await services.deployment.release())) {
@@ -135,13 +143,17 @@ ${SELECTION}
 Each event gets a repair once, even if you interrupt or repeat the command. To follow the repairs, list the events of
 the source repair:NAME:SOURCE. The command needs the policy in the stack output HistoryPayloadPolicyArn.
 
-Ctrl-C ends only the queueing. --stop also stops what is queued, but leaves the repairs that were applied.
+Ctrl-C ends only the queueing. --stop also stops what is queued, but leaves the repairs that were applied. To undo those,
+run another repair with --source repair:OLD:SOURCE. It selects the events to which the repair OLD was applied, and the
+other filters then refer to that repair. With such a source, or with event IDs, you need no release or period.
 ${EXIT_CODES}
 
 Examples:
   npx oncehook events repair tenfold-credit --source stripe --release 3f9a1c --stack Webhooks
   npx oncehook events list --source repair:tenfold-credit:stripe --status parked
-  npx oncehook events repair tenfold-credit --stop`;
+  npx oncehook events repair tenfold-credit evt_1PqZ evt_3TuB
+  npx oncehook events repair tenfold-credit --stop
+  npx oncehook events repair undo-tenfold --source repair:tenfold-credit:stripe`;
 
 const REPLAY_HELP = `
 A replay repeats every write. To correct wrong writes, use \`events repair\`. To hurry an event that is waiting for a

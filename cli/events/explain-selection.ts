@@ -1,6 +1,7 @@
 /** Shows what `events repair` and `events replay` understood and selected, before they ask. */
 
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
@@ -11,7 +12,6 @@ import { countOf, nameOf } from '../records/report.ts';
 import { shownType } from '../records/shown-text.ts';
 import type { Explanation } from './bulk.ts';
 import { checkHistoryStart } from './history-start.ts';
-import { REUSED_STEP } from './select-applied.ts';
 import type { WatchedFilter } from './watch-filter.ts';
 
 /** The selected events of one release and type. */
@@ -23,8 +23,16 @@ interface Group {
   readonly last: EpochMs;
 }
 
+export interface SelectionKind {
+  readonly verb: 'Repair' | 'Replay';
+  /** Set if the operator named the events, so that none can be missing. */
+  readonly isNamed?: boolean;
+  /** A time that no selected application precedes, if that is known without a filter. */
+  readonly startsAt?: EpochMs | undefined;
+}
+
 export function explainSelection(
-  verb: 'Repair' | 'Replay',
+  { verb, isNamed, startsAt }: SelectionKind,
   services: HistoryServices,
   { filter, explainNoMatch }: WatchedFilter,
   terminal: Pick<Terminal, 'note'>,
@@ -47,7 +55,7 @@ export function explainSelection(
       const name = `${printable(release ?? 'unknown')}${isDeployed ? ' (deployed)' : ''}`;
       terminal.note(`  release ${name}, ${printable(type)}: ${countOf(count)}, applied ${periodOf(first, last)}`);
     }
-    if (verb === 'Repair' && ofDeployed > 0) {
+    if (verb === 'Repair' && ofDeployed > 0 && !isRepairSource(filter.source ?? '')) {
       terminal.note(
         `Warning: the deployed release applied ${countOf(ofDeployed)} of this selection. If it has the fix, the repair changes events that are correct.`,
       );
@@ -59,7 +67,8 @@ export function explainSelection(
       const progress = skip?.countsAs ?? 'unfinished';
       counts[progress] += 1;
       // No filter lists these events, so each one is named.
-      if (skip === REUSED_STEP) terminal.note(`Not checked: ${nameOf(splitKey(record.key))}`);
+      if (progress === 'not checked' && inbox !== undefined)
+        terminal.note(`Not checked: ${nameOf(splitKey(record.key))}`);
       hasMatch ||= inbox !== undefined;
       const application = inbox?.row.application;
       if (!matchesApplication(application, filter) || application === undefined) return;
@@ -83,13 +92,15 @@ export function explainSelection(
         `Period (UTC, inclusive): applied ${periodOf(appliedAfter, appliedBefore)}, received ${periodOf(from, to)}.`,
       );
       if (groups.size > 0) await printGroups();
-      if (!hasMatch) {
+      if (!hasMatch && isNamed !== true) {
         await explainNoMatch(terminal);
         if (verb === 'Replay') terminal.note('An event that has been replayed no longer matches.');
       }
       const parts = Object.entries(counts).filter(([progress, count]) => progress !== 'left out' || count > 0);
       terminal.note(`Before this run: ${parts.map(([progress, count]) => `${count} ${progress}`).join(', ')}.`);
-      return checkHistoryStart(services, filter, firstAt, terminal);
+      if (isNamed === true) return true;
+      const since = epochMs(Math.max(appliedAfter ?? 0, startsAt ?? 0));
+      return checkHistoryStart(services, { ...filter, appliedAfter: since }, firstAt, terminal);
     },
   };
 }

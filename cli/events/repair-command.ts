@@ -1,13 +1,23 @@
 /** Runs `events repair`. */
+import type { Sources } from '../../lambda/authoring/source.ts';
+import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
+import { requireNamedEvent } from '../records/event-arguments.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type RecordedEvent, summaryOf } from '../records/event-summary.ts';
+import { repairSourcesOf } from '../records/find-repairs.ts';
+import { countOf, nameOf } from '../records/report.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
-import { selectionOf } from './bulk.ts';
+import { type BulkPlan, selectionOf } from './bulk.ts';
 import { hasFilter } from './filter-options.ts';
-import { createQueueRepair, selectRepairable } from './repair.ts';
+import { createQueueRepair, type Repair, type Repairable } from './repair.ts';
 import { type CorrectionOptions, openCorrection, runCorrection } from './run-correction.ts';
+import { NO_PAYLOAD, requireApplicationFilter } from './select-applied.ts';
+import { selectNamed, selectRepairable } from './select-repairable.ts';
+import { isSettled } from './select-repaired.ts';
 import { canStopRepairs, requireNotStopped, resumeRepair, stopRepair } from './stop-repair.ts';
 
 export interface RepairOptions extends CorrectionOptions {
@@ -15,10 +25,15 @@ export interface RepairOptions extends CorrectionOptions {
   readonly resume?: true;
 }
 
-export async function repair(name: string, options: RepairOptions, context: Context): Promise<ExitCode> {
-  if (options.stop === undefined && options.resume === undefined) return queueRepairs(name, options, context);
+export async function repair(
+  name: string,
+  ids: readonly string[],
+  options: RepairOptions,
+  context: Context,
+): Promise<ExitCode> {
+  if (options.stop === undefined && options.resume === undefined) return queueRepairs(name, ids, options, context);
   const { release, appliedAfter, appliedBefore, limit } = options;
-  if (hasFilter(options) || (release ?? appliedAfter ?? appliedBefore ?? limit) !== undefined) {
+  if (hasFilter(options) || (ids[0] ?? release ?? appliedAfter ?? appliedBefore ?? limit) !== undefined) {
     if (options.resume === true)
       throw new UserError('--resume applies to the whole repair, and takes no selection. Nothing was changed.');
     // An operator in a hurry adds --stop to the previous line.
@@ -28,32 +43,105 @@ export async function repair(name: string, options: RepairOptions, context: Cont
   return EXIT.done;
 }
 
-async function queueRepairs(name: string, options: CorrectionOptions, context: Context): Promise<ExitCode> {
+async function queueRepairs(
+  name: string,
+  ids: readonly string[],
+  options: CorrectionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const isNamed = ids.length > 0;
+  const earlier = isRepairSource(options.source ?? '') ? options.source : undefined;
+  if (!isNamed && earlier === undefined) requireApplicationFilter(options);
   const opened = await openCorrection(options, context);
-  const { services, filter, sources: deployed } = opened;
-  if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
-  const candidates = [...deployed.values()].filter((source) => source.name === (filter.source ?? source.name));
-  const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
-  if (sources.size === 0) {
-    const known = candidates.flatMap((source) =>
-      [...(source.repairs?.keys() ?? [])].map((each) => `${each} (${source.name})`),
-    );
-    const hint =
-      known.length === 0 ? "Add it to the source's `repairs`, and deploy" : `Deployed repairs: ${known.join(', ')}`;
-    throw new UserError(
-      `The repair "${printable(name)}" is not deployed${filter.source === undefined ? '' : ` for ${filter.source}`}. ${hint}.`,
-    );
-  }
+  const { services, filter } = opened;
+  const deployed = requireDeployed(name, opened.sources, filter.source && originalSource(filter.source));
   await requireNotStopped(services, name);
-  const howToStop = (await canStopRepairs(services))
-    ? `Queued repairs run even if this command ends. To stop them, run: ${suggest('events repair --stop', name)}`
-    : 'Queued repairs cannot be stopped, because an earlier release deployed this stack.';
-  const selection = selectionOf(filter, (each) => selectRepairable(services, { name, sources }, each));
-  const queueRepair = createQueueRepair(services, { name, sources });
+  if (earlier !== undefined) {
+    await requireEarlierRepair(services, earlier, name);
+    if (!(await isSettled(services, earlier, context.terminal))) return EXIT.unexpected;
+  }
+
+  const named = await findNamed(services, ids, filter.source);
+  const selection = isNamed
+    ? async function* () {
+        yield* await selectNamed(services, deployed, named, filter);
+      }
+    : selectionOf(filter, (each) => selectRepairable(services, deployed, each));
+  const queueRepair = createQueueRepair(services, deployed);
   const act: typeof queueRepair = async (event) => {
     await requireNotStopped(services, name);
     return queueRepair(event);
   };
-  const plan = { verb: 'Repair', selection, act, consequences: [howToStop], ifInterrupted: howToStop } as const;
-  return runCorrection(plan, { ...opened, sources }, options, context);
+  const howToStop = (await canStopRepairs(services))
+    ? `Queued repairs run even if this command ends. To stop them, run: ${suggest('events repair --stop', name)}`
+    : 'Queued repairs cannot be stopped, because an earlier release deployed this stack.';
+  const startsAt =
+    earlier === undefined ? undefined : await (await services.deployment.sequences()).repairFirstRunAt(earlier);
+  return runCorrection(
+    {
+      verb: 'Repair',
+      isNamed,
+      startsAt,
+      selection,
+      act,
+      warning: NO_ROW,
+      consequences: [howToStop],
+      ifInterrupted: howToStop,
+    },
+    { ...opened, sources: deployed.sources },
+    options,
+    context,
+  );
+}
+
+const NO_ROW: NonNullable<BulkPlan<Repairable>['warning']> = {
+  appliesTo: ({ hasNoRow }) => hasNoRow === true,
+  describe: (count) =>
+    `the repair of ${countOf(count)} will be parked as expired, because the inbox no longer shows whether they were replayed.`,
+};
+
+/** @throws UserError unless the repair is deployed for `only`, or without it for any source. */
+function requireDeployed(name: string, deployed: Sources | undefined, only: string | undefined): Repair {
+  if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
+  const candidates = [...deployed.values()].filter((source) => source.name === (only ?? source.name));
+  const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
+  if (sources.size > 0) return { name, sources };
+  const known = candidates.flatMap((source) =>
+    [...(source.repairs?.keys() ?? [])].map((each) => `${each} (${source.name})`),
+  );
+  const hint =
+    known.length === 0 ? "Add it to the source's `repairs`, and deploy" : `Deployed repairs: ${known.join(', ')}`;
+  throw new UserError(
+    `The repair "${printable(name)}" is not deployed${only === undefined ? '' : ` for ${only}`}. ${hint}.`,
+  );
+}
+
+/** @throws UserError unless `source` belongs to another repair that has been run. */
+async function requireEarlierRepair(services: HistoryServices, source: string, name: string): Promise<void> {
+  if (repairNameOf(source) === name)
+    throw new UserError(
+      'An event gets each repair once, so the correction of a repair needs a new name. Nothing was changed.',
+    );
+  const run = await repairSourcesOf(services);
+  if (!run.includes(source))
+    throw new UserError(`${printable(source)} has never been run. These have been run: ${run.join(', ') || 'none'}.`);
+}
+
+/** Finds each event once. As in other commands, the IDs may follow their source. @throws UserError if one is missing. */
+async function findNamed(
+  services: HistoryServices,
+  words: readonly string[],
+  given: string | undefined,
+): Promise<readonly RecordedEvent[]> {
+  const [first = '', ...rest] = words;
+  const hasSource =
+    rest.length > 0 && (given === undefined ? services.deployment.sourceNames : [given]).includes(first);
+  const events = new Map<string, RecordedEvent>();
+  for (const id of hasSource ? rest : words) {
+    const event = await requireNamedEvent(services, { source: hasSource ? first : given, id });
+    if (event.record === undefined)
+      throw new UserError(`${nameOf(summaryOf(event))} cannot be repaired: ${NO_PAYLOAD.why}.`);
+    events.set(event.record.key, event);
+  }
+  return [...events.values()];
 }

@@ -1,5 +1,6 @@
 /** What `events repair` and `events replay` with filters share: opening a selection, and acting on it. */
 import type { Sources } from '../../lambda/authoring/source.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
 import { suggest } from '../base/suggest.ts';
 import { isStopped } from '../pause/pause.ts';
 import type { HistoryServices } from '../records/event-services.ts';
@@ -7,9 +8,9 @@ import type { RecordedEvent } from '../records/event-summary.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { type BulkOptions, type BulkPlan, previewAndRun } from './bulk.ts';
-import { explainSelection } from './explain-selection.ts';
+import { explainSelection, type SelectionKind } from './explain-selection.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
-import { requireApplicationFilter } from './select-applied.ts';
+import { requirePastPeriod } from './select-applied.ts';
 import { type WatchedFilter, watchFilter } from './watch-filter.ts';
 import { openHistory } from './write-commands.ts';
 
@@ -24,23 +25,22 @@ interface Opened extends WatchedFilter {
 }
 
 export async function openCorrection(options: CorrectionOptions, context: Context): Promise<Opened> {
-  requireApplicationFilter(options, context.clock.now());
+  requirePastPeriod(options, context.clock.now());
   const services = await openHistory(options, context);
   const watched = watchFilter(services, await filterOf(options, services, context.terminal));
   return { ...watched, services, sources: await deployedSources(services.deployment) };
 }
 
-export async function runCorrection(
-  plan: Pick<BulkPlan<RecordedEvent>, 'selection' | 'act' | 'consequences' | 'ifInterrupted'> & {
-    readonly verb: 'Repair' | 'Replay';
-  },
+export async function runCorrection<Event extends RecordedEvent>(
+  plan: Pick<BulkPlan<Event>, 'selection' | 'act' | 'warning' | 'consequences' | 'ifInterrupted'> & SelectionKind,
   { services, sources, ...watched }: Opened,
   options: CorrectionOptions,
   context: Context,
 ): Promise<ExitCode> {
   const { terminal } = context;
   const unrecorded = [...(sources?.values() ?? [])].filter(
-    ({ name, history }) => history === false && name === (options.source ?? name),
+    ({ name, history }) =>
+      history === false && plan.isNamed !== true && name === originalSource(options.source ?? name),
   );
   for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
   if (isStopped(await (await services.deployment.worker()).state()))
@@ -49,7 +49,7 @@ export async function runCorrection(
     why: 'Changed after the preview, for example by another run, and not queued by this one',
     isExpected: true,
   } as const;
-  const explanation = explainSelection(plan.verb, services, watched, terminal);
+  const explanation = explainSelection(plan, services, watched, terminal);
   const code = await previewAndRun({ ...plan, kind: 'queued', explanation, missed }, options, context);
   return unrecorded.length === 0 ? code : EXIT.unexpected;
 }

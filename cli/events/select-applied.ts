@@ -51,23 +51,22 @@ export const NO_PAYLOAD: Skip = { why: 'history has no payload' };
 export const hasPayload = ({ record }: RecordedEvent): boolean =>
   record.bodyHash !== undefined && record.erased === undefined;
 
-/** @throws UserError unless the filter names applications that lie in the past, of a source that is not a repair. */
-export function requireApplicationFilter(
-  { source, release, appliedAfter, appliedBefore }: EventFilter,
-  now: number,
-): void {
+/** @throws UserError unless the filter names a release or a whole period. */
+export function requireApplicationFilter({ release, appliedAfter, appliedBefore }: EventFilter): void {
   if (release === undefined && (appliedAfter === undefined || appliedBefore === undefined)) {
     throw new UserError(
       'Select the applications that went wrong with --release, or with both --applied-after and --applied-before. Nothing was changed.',
     );
   }
+}
+
+/** @throws UserError if the period of the applications reaches into the future. */
+export function requirePastPeriod({ appliedAfter, appliedBefore }: EventFilter, now: number): void {
   if (Math.max(appliedAfter ?? 0, appliedBefore ?? 0) > now) {
     throw new UserError(
       '--applied-after and --applied-before cannot be in the future, or a second run would select more events. Times are in UTC, and --applied-before includes the whole last unit typed. Nothing was changed.',
     );
   }
-  if (isRepairSource(source ?? ''))
-    throw new UserError('This command selects events, not repairs. Nothing was changed.');
 }
 
 /**

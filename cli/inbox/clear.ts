@@ -16,7 +16,7 @@ import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts'
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { isRepairSource, repairNameOf } from '../../lambda/core/repair.ts';
+import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -162,9 +162,9 @@ export const changedMeanwhile = (): UserError =>
   new UserError('The event changed after it was shown. Nothing was done; run the command again.');
 
 /** Explains how to run a cleared repair. */
-export function repairAdvice({ source }: Pick<InboxRow, 'source' | 'eventId'>): string {
-  const repair = suggest('events repair --release RELEASE', repairNameOf(source) ?? '');
-  return `run ${ifJson('oncehook events repair', `\`${repair}\``)} again, with the same selection`;
+export function repairAdvice({ source, eventId }: Pick<InboxRow, 'source' | 'eventId'>): string {
+  const repair = suggest(`events repair --source ${originalSource(source)}`, repairNameOf(source) ?? '', eventId);
+  return ifJson('run oncehook events repair again, with the same selection', repair);
 }
 
 /**

@@ -45,7 +45,11 @@ export const repairKey = (name: string, row: Pick<InboxRow, 'source' | 'eventId'
   inboxKey(repairSource(name, row.source), row.eventId);
 
 /** Builds the message that repairs the application that `row` records. */
-export const toRepairEnvelope = (name: string, event: Envelope, row: InboxRow): Envelope => ({
+export const toRepairEnvelope = (
+  name: string,
+  event: Envelope,
+  row: Pick<InboxRow, 'source' | 'eventId' | 'claimToken'>,
+): Envelope => ({
   ...asReceived(event),
   source: repairSource(name, row.source),
   eventId: row.eventId,

@@ -3,8 +3,9 @@
  * actions. Event history never decides whether an event is applied, so it is replaced by a constant.
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
-import { createQueueRepair, selectRepairable } from '../../cli/events/repair.ts';
+import { createQueueRepair } from '../../cli/events/repair.ts';
 import { replaySelected } from '../../cli/events/replay.ts';
+import { selectRepairable } from '../../cli/events/select-repairable.ts';
 import { selectReplayable } from '../../cli/events/select-replayable.ts';
 import type { HistoryServices } from '../../cli/records/event-services.ts';
 import { newRecord } from '../../lambda/core/history/history-record.ts';

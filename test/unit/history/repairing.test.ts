@@ -111,7 +111,7 @@ describe('events repair', () => {
     ],
     ['for a misspelled name', 'tenfol --release bad --yes', 'Deployed repairs: tenfold (ledger).'],
     ['for a source without it', 'tenfold --source shop --release bad --yes', 'is not deployed for shop'],
-    ['for the repairs themselves', `tenfold --source ${REPAIRS} --release bad --yes`, 'not repairs'],
+    ['for the repairs themselves', `tenfold --source ${REPAIRS} --release bad --yes`, 'needs a new name'],
     ['without confirmation', 'tenfold --release bad', 'Repair 2 events? Add --yes'],
   ])('changes nothing %s', async (_name, args, message) => {
     const h = await aBadRelease();

@@ -56,7 +56,7 @@ describe('stats', () => {
   });
 
   it("adds up after repairs, and does not count a repair's duplicates as dedup hits", async () => {
-    await (await scene.deployment.sequences()).addRepairSources(['repair:tenfold:stripe', 'repair:old:stripe']);
+    await (await scene.deployment.sequences()).addRepairSources(['repair:tenfold:stripe', 'repair:old:stripe'], T0);
     const operator = anOperatorWith({
       stripe: { Received: [1272], Processed: [1269], Duplicates: [3] },
       'repair:tenfold:stripe': { Processed: [210], Duplicates: [184] },

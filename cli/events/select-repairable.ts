@@ -1,0 +1,107 @@
+/** Selects the events of `events repair`: by their application, by their IDs, or by an earlier repair. */
+import { withRepairs } from '../../lambda/authoring/repairs.ts';
+import { isRepairSource, repairKey, repairSource } from '../../lambda/core/repair.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
+import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { suggest } from '../base/suggest.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../records/event-summary.ts';
+import { readRepairs } from '../records/find-repairs.ts';
+import { type EventFilter, matches } from '../records/search-history.ts';
+import { isClearedForRerun, isWaitingInQueue } from '../records/sent-mark.ts';
+import type { Candidate, Skip } from './bulk.ts';
+import { eventOf, type Repair, type Repairable } from './repair.ts';
+import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
+import { judgeRepaired, selectRepaired } from './select-repaired.ts';
+import { suggestRedriveStopped } from './stop-repair.ts';
+
+const OTHER_TYPE = 'the repair has no handler for their type';
+
+/** Lists the events that match, with the reason for each one that needs no repair or cannot have it. */
+export async function* selectRepairable(
+  services: HistoryServices,
+  repair: Repair,
+  filter: EventFilter,
+): AsyncIterable<Candidate<Repairable>> {
+  const otherType = { why: OTHER_TYPE, isExpected: true, countsAs: 'left out' } as const;
+  for await (const page of (isOfRepair(filter) ? selectRepaired : selectApplied)(services, filter)) {
+    const events = page.filter(
+      (event) => repair.sources.has(eventOf(event).source) && (event.inbox !== undefined || handles(repair, event)),
+    );
+    for (const { event, skip } of await judge(services, repair, events, filter))
+      yield { event, skip: handles(repair, event) ? skip : otherType };
+  }
+}
+
+/** Like {@link selectRepairable}, for events that the operator has named. None is left out without a failure. */
+export async function selectNamed(
+  services: HistoryServices,
+  repair: Repair,
+  events: readonly RecordedEvent[],
+  filter: EventFilter,
+): Promise<readonly Candidate<Repairable>[]> {
+  function obstacleOf(event: RecordedEvent): Skip | undefined {
+    if (!handles(repair, event)) return { why: OTHER_TYPE };
+    if (event.record.itemIndex === 'all') return { why: 'they are whole batches' };
+    const status = statusOf(event);
+    if (status === 'archived') return { ...NOT_CHECKED, why: 'not checked, because their inbox row has expired' };
+    if (status !== 'processed') return { why: 'they have not been applied, or were cleared' };
+    return matches(event, filter) ? undefined : { why: 'they do not match the filters' };
+  }
+  const candidates = await judge(services, repair, events, filter);
+  return candidates.map(({ event, skip }) => ({ event, skip: obstacleOf(event) ?? skip }));
+}
+
+const isOfRepair = ({ source = '' }: EventFilter): boolean => isRepairSource(source);
+
+function handles({ name, sources }: Repair, event: RecordedEvent): boolean {
+  const source = withRepairs(sources).get(repairSource(name, eventOf(event).source));
+  return source !== undefined && ruleFor(source, event.record) !== undefined;
+}
+
+/** Adds to each event its repair of this name, whose state comes before any other reason to skip it. */
+async function judge(
+  services: HistoryServices,
+  { name }: Repair,
+  events: readonly RecordedEvent[],
+  filter: EventFilter,
+): Promise<readonly Candidate<Repairable>[]> {
+  const keyOf = (event: RecordedEvent): string => repairKey(name, eventOf(event));
+  const repairs = await readRepairs(services, events.map(keyOf));
+  const candidates = isOfRepair(filter)
+    ? await judgeRepaired(services, events, filter)
+    : events.map((event) => ({ event, skip: skipOfEvent(event, filter) }));
+  return candidates.map(({ event, skip }) => {
+    const repair = repairs.get(keyOf(event));
+    const ofPayload = hasPayload(event) ? undefined : NO_PAYLOAD;
+    return { event: { ...event, repair }, skip: skipOfRepair(repair, services.clock.now()) ?? skip ?? ofPayload };
+  });
+}
+
+function skipOfRepair(repair: KnownEvent | undefined, now: EpochMs): Skip | undefined {
+  if (repair === undefined || isClearedForRerun(repair)) return undefined;
+  const { status, source, parkReason } = summaryOf(repair);
+  switch (status) {
+    case 'processed':
+      return { why: 'already repaired', isExpected: true, countsAs: 'done' };
+    case 'discarded': {
+      const why = `their repair was discarded. To allow one again: ${suggest('inbox clear --reason TEXT', source, 'ID')}`;
+      return { why, isExpected: true, countsAs: 'left out' };
+    }
+    case 'parked':
+      return parkReason === 'stopped'
+        ? { why: `their repair was stopped. To run it: ${suggestRedriveStopped(source)}` }
+        : { why: `their repair is parked. See why with: ${suggest('dlq list')}` };
+    default:
+      if (isWaitingInQueue(repair, now)) return { why: 'their repair is already queued', isExpected: true };
+      return repair.inbox === undefined || repair.inbox.row.status === 'cleared'
+        ? undefined
+        : { why: 'their repair is running, or waiting for a retry', isExpected: true };
+  }
+}
+
+function skipOfEvent(event: RecordedEvent, filter: EventFilter): Skip | undefined {
+  if (event.inbox === undefined) return NOT_CHECKED;
+  const isProcessed = event.inbox.row.status === 'processed';
+  return skipOfStep(event, filter) ?? (isProcessed ? undefined : { why: 'they were cleared for a replay' });
+}

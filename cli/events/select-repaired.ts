@@ -1,0 +1,97 @@
+/**
+ * Selects the events to which an earlier repair was applied, for `events repair --source repair:OLD:SOURCE`.
+ *
+ * Each event is represented by that repair, whose record has the event's payload and names the application that it
+ * corrected. So the filters refer to the repair, and the event's own record may have expired.
+ */
+import { matchesApplication } from '../../lambda/core/inbox/application.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { repairNameOf } from '../../lambda/core/repair.ts';
+import type { Terminal } from '../base/ports.ts';
+import { suggest } from '../base/suggest.ts';
+import type { HistoryServices } from '../records/event-services.ts';
+import type { RecordedEvent } from '../records/event-summary.ts';
+import { type EventFilter, searchHistory } from '../records/search-history.ts';
+import type { Candidate, Skip } from './bulk.ts';
+import { eventOf, type Repairable } from './repair.ts';
+import { describeProgress, readProgress } from './repair-progress.ts';
+import { skipOfStep } from './select-applied.ts';
+import { canStopRepairs } from './stop-repair.ts';
+
+const RAN_STEP: Skip = {
+  why: 'not checked, because the earlier repair ran a step for them, but did not commit. Check what those steps did',
+  countsAs: 'not checked',
+};
+
+const REPLAYED: Skip = {
+  why: 'they were cleared or replayed after that repair. Check their writes, and name those that still need it by ID',
+};
+
+/** Whether the set of applied repairs is known, and cannot grow. If not, it prints why. */
+export async function isSettled(
+  services: HistoryServices,
+  source: string,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<boolean> {
+  const name = repairNameOf(source) ?? '';
+  // The switch is read before the rows, so that a repair which is claimed later finds it.
+  const stop = await (await services.deployment.sequences()).readRepairStop(name);
+  const isStopped = stop !== undefined && (await canStopRepairs(services));
+  const progress = await readProgress(services, [source]);
+  const { running, possiblyApplied, waiting, parked } = progress;
+  terminal.note(`The repair ${name}: ${describeProgress(progress)}`);
+  if (!isStopped && running + possiblyApplied + waiting + parked > 0)
+    terminal.note(`More events may still get it. First run: ${suggest('events repair --stop', name)}`);
+  else if (running > 0)
+    terminal.note(
+      'A running attempt may still commit. Try again when it has ended or, after a crash, has been retried.',
+    );
+  else if (possiblyApplied > 0) {
+    const [retry, redrive] = ['events retry', 'dlq redrive'].map((command) => suggest(`${command} --source ${source}`));
+    terminal.note(
+      `The next attempt finds out whether they committed. Start it with \`${retry}\`, or \`${redrive}\` if they are parked.`,
+    );
+  } else return true;
+  terminal.note('Nothing was changed.');
+  return false;
+}
+
+/** Yields a page at a time, oldest event first: the applied repairs that match, and the others that have run a step. */
+export async function* selectRepaired(
+  services: HistoryServices,
+  filter: EventFilter,
+): AsyncIterable<readonly RecordedEvent[]> {
+  const { release: _release, appliedAfter: _after, appliedBefore: _before, status: _status, ...received } = filter;
+  for await (const { events } of searchHistory(services, { ...received, oldestFirst: true })) {
+    yield events.filter((repair) => {
+      const { application, steps = {} } = repair.inbox?.row ?? {};
+      if (!wasApplied(repair)) return Object.keys(steps).length > 0;
+      return (
+        application === undefined || matchesApplication(application, filter) || skipOfStep(repair, filter) !== undefined
+      );
+    });
+  }
+}
+
+/** An applied repair that was cleared to run again has left its writes. */
+const wasApplied = ({ inbox }: RecordedEvent): boolean =>
+  inbox !== undefined && (inbox.row.status === 'processed' || inbox.history.some(({ was }) => was === 'processed'));
+
+/** Compares each repair with the inbox row of its event. The worker repeats that check; see `process/check-repair.ts`. */
+export async function judgeRepaired(
+  { inbox }: HistoryServices,
+  repairs: readonly RecordedEvent[],
+  filter: EventFilter,
+): Promise<readonly Candidate<Repairable>[]> {
+  return Promise.all(
+    repairs.map(async (repair) => {
+      if (!wasApplied(repair)) return { event: repair, skip: RAN_STEP };
+      const { source, eventId } = eventOf(repair);
+      const row = (await inbox.read(inboxKey(source, eventId)))?.row;
+      const repairedAt = repair.inbox?.row.application?.at ?? Number.POSITIVE_INFINITY;
+      const stands = row === undefined || (row.status === 'processed' && (row.application?.at ?? 0) <= repairedAt);
+      const skip = skipOfStep(repair, filter) ?? (stands ? undefined : REPLAYED);
+      return { event: { ...repair, hasNoRow: row === undefined }, skip };
+    }),
+  );
+}
