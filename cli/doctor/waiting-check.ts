@@ -79,7 +79,7 @@ const isStoppedRepair = ({ lastError }: InboxRecord): boolean => lastError?.name
 
 /** An operator stopped these repairs, so they are no outage. They remain to be discarded or redriven. */
 function checkStopped(parked: readonly InboxRecord[]): readonly Finding[] {
-  const stopped = parked.filter((each) => isStoppedRepair(each) && each.row.isDiscarded !== true);
+  const stopped = parked.filter((each) => isStoppedRepair(each) && each.row.discard?.isCurrent !== true);
   return [...groupBy(stopped, ({ row }) => row.source)].map(([source, { length }]) => {
     const discard = suggestInResult(`dlq discard --source ${source} --because stopped --reason TEXT`);
     return warn(

@@ -171,6 +171,8 @@ describe('events repair --stop', () => {
 
     expect(findings).toEqual([expect.objectContaining({ verdict: 'warn' })]);
     expect(JSON.stringify(findings)).toContain('5 repairs parked as stopped');
+    await h.run(`dlq discard --source ${REPAIRS} --because stopped --reason wrong --yes`);
+    expect(JSON.stringify(await h.json('doctor --no-probes'))).not.toContain(REPAIRS);
   });
 });
 
