@@ -17,7 +17,7 @@ import { type EventFilter, matches, searchHistory } from '../records/search-hist
  */
 export async function* selectWaiting(services: HistoryServices, given: EventFilter): AsyncIterable<KnownEvent> {
   const { inbox, history } = services;
-  const filter = { ...given, status: 'failed' } as const;
+  const filter = { ...given, status: 'failed', withRepairs: true } as const;
   // The inbox keys of events whose rows were created under an earlier event ID rule. History has these events under
   // different keys, so the second loop would otherwise yield them again. Such events are rare.
   const earlierKeys = new Set<string>();

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { suggest } from '../base/suggest.ts';
 import { isStopped } from '../pause/pause.ts';
@@ -97,6 +98,11 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
           );
         const services = await openControl(opened, 'park');
         const selected = await select(services, name, options, context);
+        const repair = repairNameOf(options.source ?? '');
+        if (repair !== undefined)
+          context.terminal.note(
+            `This misses the repairs that have had no attempt. To stop all: ${suggest('events repair --stop', repair)}`,
+          );
         const act = createPark(services, decision);
         // A missed event may have been in the middle of an attempt, and can fail again.
         const missed = { why: NO_LONGER_WAITING };

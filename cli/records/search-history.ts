@@ -9,9 +9,9 @@ import {
   type Timeline,
 } from '../../lambda/core/history/timeline.ts';
 import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
-import { eventOfMessage, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { eventOfMessage, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
-import { isRepairSource } from '../../lambda/core/repair.ts';
+import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
@@ -33,6 +33,8 @@ import { type MessageStatus, withMessageStatus } from './messages.ts';
 /** An event must match every field that is set. */
 export interface EventFilter extends ApplicationFilter {
   readonly source?: string | undefined;
+  /** Makes `source` also match the repairs of that source. */
+  readonly withRepairs?: true;
   /** Exact, or a wildcard such as `invoice.*`. */
   readonly type?: string | undefined;
   readonly status?: EventStatus | undefined;
@@ -72,7 +74,7 @@ export interface HistoryPage {
 
 /** Searches history page by page. The requests for one page do not depend on the size of the table. */
 export async function* searchHistory(services: HistoryServices, search: HistorySearch): AsyncIterable<HistoryPage> {
-  const { source, tag, pageSize = MAX_KEYS_AT_ONCE } = search;
+  const { tag, pageSize = MAX_KEYS_AT_ONCE } = search;
   if (tag === '' || Buffer.byteLength(tag ?? '') > MAX_TAG_BYTES) return;
   const candidates = (tag ?? search.bodyId) === undefined ? await attentionEntries(services, search) : undefined;
   let { cursor } = search;
@@ -81,7 +83,7 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
     const entries = afterCursor(found, { ...search, cursor });
     const page = entries.slice(0, pageSize);
     cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
-    const wanted = page.filter(({ key }) => source === undefined || key.startsWith(inboxKey(source, '')));
+    const wanted = page.filter(({ key }) => isOfSource(key, search));
     const events = await readEvents(services, wanted);
     for (const event of events) search.onRead?.(event);
     const matching = events.filter((event) => matches(event, search));
@@ -112,19 +114,24 @@ export async function* searchLegacy(services: HistoryServices, filter: EventFilt
  * table.
  */
 export function matches(event: KnownEvent, filter: EventFilter): boolean {
-  const { source, type, status, tag, from, to } = filter;
+  const { type, status, tag, from, to } = filter;
   const { record, inbox } = event;
   const { key, receivedAt } = record === undefined ? inbox.row : record;
   const types = record === undefined ? [inbox.row.type] : record.types;
   const isInPeriod = (at: EpochMs): boolean => at >= (from ?? at) && at <= (to ?? at);
   return (
-    (source === undefined || key.startsWith(inboxKey(source, ''))) &&
+    isOfSource(key, filter) &&
     (type === undefined || types.some((each) => matchesType(type, each))) &&
     (status === undefined || statusOf(event) === status) &&
     (tag === undefined || record?.tags.includes(tag) === true) &&
     matchesApplication(inbox?.row.application, filter) &&
     (isInPeriod(receivedAt) || (usesOwnTime(filter) && isInPeriod(ownTimeOf(event))))
   );
+}
+
+function isOfSource(key: string, { source: wanted, withRepairs }: EventFilter): boolean {
+  const { source } = splitKey(key);
+  return wanted === undefined || source === wanted || (withRepairs === true && originalSource(source) === wanted);
 }
 
 const usesOwnTime = ({ source = '', isByReceipt }: EventFilter): boolean =>

@@ -365,6 +365,27 @@ describe('a repair', () => {
   });
 });
 
+describe.each(['retry', 'park'])('events %s', (command) => {
+  it('with --source covers the repairs of that source, which events list leaves out', async () => {
+    const h = await aBadRelease({ repairs: { tenfold: { paid: () => Promise.reject(new Error('down')) } } });
+    await h.run(REPAIR);
+    await h.workAll();
+
+    const listed = await h.json('events list --source ledger --status failed');
+    const ofShop = await h.json(`events ${command} --source shop --yes`);
+    const ofLedger = await h.json(`events ${command} --source ledger --yes`);
+
+    expect([listed, ofShop, ofLedger.map(({ source }) => source)]).toEqual([[], [], [REPAIRS, REPAIRS]]);
+  });
+});
+
+it("events park with a repair's source says that it misses the queued ones, and names --stop", async () => {
+  const h = await aBadRelease();
+  await h.run(REPAIR);
+
+  expect((await h.run(`events park --source ${REPAIRS} --yes`)).notes).toContain('events repair tenfold --stop');
+});
+
 describe('events erase', () => {
   const ERASE = 'events erase --reason request --yes';
   const dataOf = async (h: Awaited<ReturnType<typeof aBadRelease>>, id: string) =>
