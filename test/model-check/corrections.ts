@@ -3,14 +3,17 @@
  * actions. Event history never decides whether an event is applied, so it is replaced by a constant.
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
+import { createOperatorSequences } from '../../cli/aws/operator-sequences.ts';
 import { createQueueRepair } from '../../cli/events/repair.ts';
 import { replaySelected } from '../../cli/events/replay.ts';
 import { selectRepairable } from '../../cli/events/select-repairable.ts';
+import { isSettled } from '../../cli/events/select-repaired.ts';
 import { selectReplayable } from '../../cli/events/select-replayable.ts';
 import type { HistoryServices } from '../../cli/records/event-services.ts';
 import { newRecord } from '../../lambda/core/history/history-record.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import { toRepairEnvelope } from '../../lambda/core/repair.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import { defineSources, type Handler, hmac } from '../../lambda/oncehook.ts';
 import { TABLES } from '../support/config.ts';
@@ -33,20 +36,24 @@ import {
   WORK_MS,
   worker,
 } from './roles.ts';
-import { EMPTY, type State } from './state.ts';
+import { change, EMPTY, type State } from './state.ts';
 
 const KEY = 'shop#e1';
 const BODY = JSON.stringify({ id: 'e1', type: 'paid' });
 
-const takeBackNine: Handler = async (_event, work) =>
-  work.write({
-    Update: {
-      TableName: TABLES.accounts,
-      Key: { accountId: 'e1' },
-      UpdateExpression: 'ADD credits :nine',
-      ExpressionAttributeValues: { ':nine': -9 },
-    },
-  });
+const OLD = 'repair:tenfold:shop';
+
+const add =
+  (credits: number): Handler =>
+  async (_event, work) =>
+    work.write({
+      Update: {
+        TableName: TABLES.accounts,
+        Key: { accountId: 'e1' },
+        UpdateExpression: 'ADD credits :credits',
+        ExpressionAttributeValues: { ':credits': credits },
+      },
+    });
 
 /**
  * The handler writes whole state, tenfold until it is fixed, and `receipts` counts its runs. A repair that followed a
@@ -67,7 +74,7 @@ const sources = defineSources({
         });
       },
     },
-    repairs: { tenfold: { paid: takeBackNine } },
+    repairs: { tenfold: { paid: add(-9) }, undo: { paid: add(9) } },
   },
 });
 
@@ -122,6 +129,44 @@ const replay: Role = operator('replay', async (context) => {
     if (skip === undefined) await replaySelected(services, event, { by: 'ops', reason: 'again' });
 });
 
+/** The history of a queued repair `tenfold`, whose payload names the application in the event's row. */
+function historyOfRepair({ state }: ActorContext) {
+  const key = `${OLD}#e1`;
+  const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S === KEY);
+  const corrected = { source: 'shop', eventId: 'e1', claimToken: row?.['claimToken']?.S ?? '' };
+  return {
+    ...history,
+    query: async () => [{ key, position: '0' }],
+    readMany: async (keys: readonly string[]) =>
+      new Map(keys.includes(key) ? [[key, { ...record, key, state: 'queued' }]] : []),
+    load: async () => toRepairEnvelope('tenfold', stored, corrected),
+  };
+}
+
+/** `events repair tenfold --stop`, and then its undo. Once that has succeeded, the operator never looks again. */
+const stopAndUndo: Role = operator('stop and undo', async (context) => {
+  const stop = { by: 'ops', at: 'now' };
+  await createOperatorSequences({ client: context.dynamodb, table: TABLES.sequences, isLocal: false }).stopRepair(
+    'tenfold',
+    stop,
+  );
+  const { deployment, ...others } = servicesOf(context);
+  const services = {
+    ...others,
+    history: historyOfRepair(context),
+    deployment: {
+      ...deployment,
+      sequences: async () => ({ readRepairStop: async () => stop, addRepairSources: async () => {} }),
+      worker: async () => ({ describe: async () => ({ hasControl: true }) }),
+    },
+  } as unknown as HistoryServices;
+  if (!(await isSettled(services, OLD, { note: () => {} }))) return;
+  const undo = { name: 'undo', sources };
+  for await (const { event, skip } of selectRepairable(services, undo, { source: OLD }))
+    if (skip === undefined) await createQueueRepair(services, undo)(event);
+  change(context, { isUndone: true });
+});
+
 const resend = delivery('shop', BODY, { deployed: sources });
 
 const work: Role = {
@@ -172,4 +217,12 @@ export const CORRECTION_SCENARIOS: readonly Scenario[] = [
   scenario('a running repair against a replay', [work, replay, work], 2, [repair]),
   scenario('a running repair against a replay by redelivery', [work, replay, resend], 2, [repair]),
   scenario('a bulk replay that is interrupted and repeated', [replay, work, replay], 2),
+  {
+    ...scenario('a running repair against its stop and undo', [work, stopAndUndo, work], 1, [repair]),
+    cue: cueWith(stopAndUndo, ({ isUndone }) => isUndone !== true),
+    judge: (state) => [
+      ...(isUnrepaired(state) ? [] : [`stop: the undo left ${countOf(state, 'e1', 'credits')} credits, expected 10`]),
+      ...leftOver(state),
+    ],
+  },
 ];

@@ -164,6 +164,16 @@ const markKeepingToken: Guard['without'] = {
   },
 };
 
+const STOPPED = 'a running repair against its stop and undo';
+
+const isSwitch = ({ Key }: Write): boolean => Key?.['resource']?.S?.startsWith('repair:') === true;
+
+/** Makes each read of a repair's switch find nothing. */
+const hidingSwitches: Guard['without'] = {
+  condition: (input: Write) =>
+    input.UpdateExpression === undefined && isSwitch(input) ? { ...input, Key: { resource: { S: 'absent' } } } : input,
+};
+
 const guard = (without: Guard['without'], scenario: string, fault: Fault, found: string): Guard => ({
   without,
   scenario,
@@ -228,6 +238,8 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'outbox: only an existing row is set aside': guard(condition('attribute_exists(id)', at('outbox', 'Update')), 'an outbox row written by another version', 'none', 'I4'),
   'clear: the claim token is unchanged': guard(condition('claimToken = :token', clears), 'two clears of one event', 'killed after', 'I1'),
   'clear: the status is unchanged': guard(condition('#status = :seen', clears), CLEARED, 'frozen before', 'I1'),
+  'stop: the worker reads the switch': guard(hidingSwitches, STOPPED, 'none', 'stop: the undo left 1 '),
+  'stop: the switch is set before the rows are read': guard({ order: (action, input) => action === 'UpdateItem' && isSwitch(input) }, STOPPED, 'none', 'stop: the undo left 1 '),
   'replay: it waits for a running repair': guard(hidingRepairs, 'a running repair against a replay', 'none', 'I1'),
   "operator's park: no attempt has run since the DLQ message was sent": guard(condition('claimToken = :token', parks), 'a park against a redrive', 'none', 'void park'),
   "operator's park: the status is still failed": guard(condition('#status = :failed', parks), 'a park against a clear', 'none', 'overwritten'),

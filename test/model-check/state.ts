@@ -33,6 +33,8 @@ export interface State extends SqsState {
   readonly named: number;
   /** Whether the cause of the handlers' failures has been fixed. */
   readonly isFixed: boolean;
+  /** Set once the command that undoes a repair has succeeded. */
+  readonly isUndone?: true;
 }
 
 /** The initial, empty state. */
