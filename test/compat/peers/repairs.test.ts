@@ -1,0 +1,106 @@
+/** Runs the previous release's worker and CLI on repairs and replays that the current release has started, and the reverse. */
+import { expect, it } from 'vitest';
+import { CONFIG, TABLES } from '../../support/config.ts';
+import { HISTORY_CONFIG } from '../../support/history-table.ts';
+import { createMemoryBodies } from '../../support/memory-bodies.ts';
+import { EVENTS } from '../../support/receiver.ts';
+import { aBadRelease, credit } from '../../unit/history/a-bad-release.ts';
+import { SHOP } from '../../unit/receive/a-receiver.ts';
+import { invocationOf, loadRuntime, partsOf } from './previous-runtime.ts';
+
+const previous = loadRuntime('84e760b0');
+
+const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
+const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
+const repairs = { tenfold: { paid: credit(-9) }, undo: { paid: credit(9) } };
+
+/** Both releases on one stack, in which the release `bad` has credited `b1` and `b2` tenfold. */
+async function twoReleases() {
+  const h = await aBadRelease({ repairs });
+  const { client } = h.stage;
+  const { objects } = createMemoryBodies();
+  const sources = previous.defineSources({
+    ledger: { provider: previous.hmac(SHOP), on: { paid: credit(1) }, repairs },
+  });
+  const history = { ...HISTORY_CONFIG, objects };
+  const work = previous.createWorkFunction(CONFIG, { ...partsOf(h), sources, sqs: h.queues.client, history });
+  const deployment = {
+    ...h.deployment,
+    sources: async () => sources,
+    inbox: async () => previous.createOperatorInbox({ client, table: TABLES.inbox }),
+    sequences: async () => previous.createOperatorSequences({ client, table: TABLES.sequences }),
+    history: async () => previous.createOperatorHistory({ client, table: history.table }, objects),
+  };
+  return {
+    ...h,
+    async workAsPrevious(): Promise<void> {
+      for (let message = h.queues.receive(EVENTS, 720_000); message; message = h.queues.receive(EVENTS, 720_000)) {
+        expect(await work({ Records: [message] }, invocationOf(h))).toEqual({ batchItemFailures: [] });
+        h.queues.delete(EVENTS, message.messageId);
+      }
+    },
+    async runPrevious(line: string) {
+      const { context, printed } = h.operate();
+      const words = `${line} --stack Test`.split(' ');
+      return { code: await previous.run(words, { ...context, openDeployment: async () => deployment }), printed };
+    },
+  };
+}
+
+it.each([
+  [REPAIR, 1],
+  [REPLAY, 11],
+])('a command that both releases run while its messages wait takes effect once: %s', async (line, balance) => {
+  const h = await twoReleases();
+
+  await h.runPrevious(`${line} --limit 1`);
+  await h.run(line);
+  await h.runPrevious(line);
+  await h.work();
+  await h.workAsPrevious();
+
+  expect([await h.balances(), h.parked()]).toEqual([{ before: 1, b1: balance, b2: balance, after: 1 }, []]);
+});
+
+it.each([REPAIR, REPLAY])('a script sees the same exit codes and JSON from both releases: %s', async (line) => {
+  const [current, earlier] = [await twoReleases(), await twoReleases()];
+
+  for (const expected of [2, 0]) {
+    const { code, printed } = await current.run(`${line} --json`);
+    expect([{ code, printed }, printed.length]).toEqual([await earlier.runPrevious(`${line} --json`), expected]);
+    await Promise.all([current.workAll(), earlier.workAsPrevious()]);
+  }
+});
+
+it('a rollback forgets a stop: the waiting repair runs once, and the stopped one after a redrive', async () => {
+  const h = await twoReleases();
+  await h.run(REPAIR);
+  await h.run('events repair tenfold --stop');
+  await h.work();
+
+  await h.workAsPrevious();
+  const before = await h.balances();
+  const listed = await h.runPrevious('dlq list --json');
+  await h.runPrevious('dlq redrive --all --yes');
+  await h.workAsPrevious();
+
+  expect(listed.printed.map((each) => JSON.parse(each))).toMatchObject([{ eventId: 'b1', reason: 'stopped' }]);
+  expect([before, await h.balances()]).toMatchObject([
+    { b1: 10, b2: 1 },
+    { b1: 1, b2: 1 },
+  ]);
+});
+
+it('the previous worker applies an undo, and a repair whose row inbox clear created, once each', async () => {
+  const h = await twoReleases();
+  await h.runPrevious(`${REPAIR} --limit 1`);
+  await h.workAsPrevious();
+  await h.run('events repair undo --source repair:tenfold:ledger --yes');
+  await h.run(REPAIR);
+  await h.run('inbox clear repair:tenfold:ledger b2 --reason lost --yes');
+  await h.runPrevious(REPAIR);
+
+  await h.workAsPrevious();
+
+  expect([await h.balances(), h.parked()]).toMatchObject([{ b1: 10, b2: 1 }, []]);
+});
