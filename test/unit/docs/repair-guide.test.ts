@@ -5,9 +5,12 @@ import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { defineSources, type Handler, type Source, type Sources, stripe } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
+import { createChance } from '../../chaos/chance.ts';
 import { TABLES } from '../../support/config.ts';
+import { sdkError } from '../../support/protocol.ts';
+import { EVENTS } from '../../support/receiver.ts';
 import { aHistory } from '../history/a-history.ts';
-import { blocksOf, commandsOf, root } from './pages.ts';
+import { blocksOf, commandsOf, root, sectionOf } from './pages.ts';
 
 const PAGE = 'docs/operations/repair.md';
 
@@ -62,12 +65,10 @@ it.each([
   expect([receiver.items('accounts'), receiver.parked]).toEqual([[{ accountId: 'cus_1', balance }], []]);
 });
 
-it("the page's commands correct the bad release, and then replay an event of another", async () => {
-  const fixed: Sources = (await import(join(folder, 'lambda/webhooks.ts'))).sources;
-  const tenfold: Handler = async ({ id }, work) => {
-    work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: id, balance: 490 } } });
-    work.write({ Put: { TableName: 'payments', Item: { invoice: id, cents: 49, credits: 490 } } });
-  };
+const isForAWrongRepair = (line: string): boolean => sectionOf(PAGE, 'If the repair was wrong').includes(line);
+
+/** The functions and the CLI, with the page's tables. */
+async function aStack() {
   const h = await aHistory({ effects: true });
   await h.stage.client.send(
     new CreateTableCommand({
@@ -77,9 +78,34 @@ it("the page's commands correct the bad release, and then replay an event of ano
     }),
   );
   const deployed = (await h.deployment.sources()) as Map<string, Source>;
+  return {
+    ...h,
+    release(name: string, sources: Sources): void {
+      for (const [key, source] of sources) deployed.set(key, source);
+      h.setRelease(name);
+    },
+    /** Runs one of the page's commands, and returns its output. It must succeed. */
+    async follow(line: string): Promise<string> {
+      const words = line.replace(/^npx oncehook | --stack Webhooks$/g, '').match(/'[^']*'|\S+/g) ?? [];
+      const operator = h.operate();
+      Object.assign(operator.context.terminal, { isInteractive: true, ask: async () => 'y' });
+      const code = await operator.run(...words.map((word) => word.replaceAll("'", '')));
+      const said = [...operator.printed, ...operator.noted].join('\n');
+      expect(code, `${line}\n${said}`).toBe(0);
+      return said;
+    },
+  };
+}
+
+it("the page's commands correct the bad release, and then replay an event of another", async () => {
+  const fixed: Sources = (await import(join(folder, 'lambda/webhooks.ts'))).sources;
+  const tenfold: Handler = async ({ id }, work) => {
+    work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: id, balance: 490 } } });
+    work.write({ Put: { TableName: 'payments', Item: { invoice: id, cents: 49, credits: 490 } } });
+  };
+  const h = await aStack();
   async function release(name: string, sources: Sources, ...ids: readonly string[]): Promise<void> {
-    for (const [key, source] of sources) deployed.set(key, source);
-    h.setRelease(name);
+    h.release(name, sources);
     for (const id of ids)
       await h.deliver(id, 'invoice.paid', { data: { object: { id, customer: id, amount_paid: 49 } } }, 'stripe');
   }
@@ -93,13 +119,9 @@ it("the page's commands correct the bad release, and then replay an event of ano
 
   const said: string[] = [];
   const balances: unknown[] = [];
-  for (const line of commandsOf(PAGE)) {
-    const words = line.replace(/^npx oncehook | --stack Webhooks$/g, '').match(/'[^']*'|\S+/g) ?? [];
-    const operator = h.operate();
-    Object.assign(operator.context.terminal, { isInteractive: true, ask: async () => 'y' });
-    expect(await operator.run(...words.map((word) => word.replaceAll("'", ''))), line).toBe(0);
+  for (const line of commandsOf(PAGE).filter((each) => !isForAWrongRepair(each))) {
+    said.push(await h.follow(line));
     await h.workAll();
-    said.push([...operator.printed, ...operator.noted].join('\n'));
     const accounts = (await h.stage.items('accounts')).toSorted((a, b) =>
       String(a['accountId']).localeCompare(String(b['accountId'])),
     );
@@ -128,4 +150,94 @@ it("the page's commands correct the bad release, and then replay an event of ano
       /made again/,
     ].map((pattern) => expect.stringMatching(pattern)),
   );
+});
+
+it('the page undoes an interrupted wrong repair of 200 invoices, among concurrent, early and failing refunds', async () => {
+  const { book, readPayment } = await import(join(folder, 'lambda/ledger.ts'));
+  const { restoreTenfold } = await import(join(folder, 'lambda/undo.ts'));
+  const page = (await import(join(folder, 'lambda/webhooks.ts'))).sources.get('stripe');
+  const removeExcess = page.repairs.get('tenfold-credit').get('invoice.paid').handle;
+  const tenfold: Handler = async ({ id }, work) => book(work, id, `cus_${Number(id.slice(3)) % 20}`, 100, 1000);
+  const wrong: Handler = async ({ id }, work) => {
+    const { credits } = await readPayment(work, id);
+    book(work, id, `cus_${Number(id.slice(3)) % 20}`, 0, Math.round(credits / 100) - credits);
+  };
+  const h = await aStack();
+  function release(name: string, paid: Handler, handlers: Readonly<Record<string, Handler>> = {}): void {
+    const on = { 'invoice.paid': paid, 'credit_note.created': page.rules.get('credit_note.created').handle };
+    const repairs = Object.fromEntries(Object.entries(handlers).map(([key, each]) => [key, { 'invoice.paid': each }]));
+    h.release(name, defineSources({ stripe: { provider: stripe(), on, repairs } }));
+  }
+  const chance = createChance('repair');
+  let draws = 0;
+  const left = Array.from({ length: 201 }, () => 100);
+  const send = (id: string, type: string, n: number, object: object) =>
+    h.deliver(id, type, { data: { object: { customer: `cus_${n % 20}`, ...object } } }, 'stripe');
+  const pay = (n: number) => send(`in_${n}`, 'invoice.paid', n, { id: `in_${n}`, amount_paid: 100 });
+  /** Refunds half of an invoice, and delivers that twice. */
+  async function refund(n: number): Promise<void> {
+    const cents = left[n] ?? 0;
+    if (cents === 0) return;
+    left[n] = cents - 50;
+    const deliver = () => send(`cn_${n}_${cents}`, 'credit_note.created', n, { invoice: `in_${n}`, amount: 50 });
+    await Promise.all([deliver(), deliver()]);
+  }
+  /** Lets two workers race with a refund of one of the first 80 invoices, `rounds` times or until the queue is empty. */
+  async function traffic(rounds = Number.POSITIVE_INFINITY): Promise<void> {
+    for (let n = 0; n < rounds && h.queues.messages(EVENTS).length > 0; n += 1) {
+      const refunding = n < 25 ? refund(chance.between(0, 79, ++draws)) : undefined;
+      if ((await Promise.all([h.work(), h.work(), refunding]))[0] === 'nothing') h.clock.advance(60_000);
+    }
+  }
+  const [stop = '', list = '', undo = '', correct = '', discard = ''] = commandsOf(PAGE).filter(isForAWrongRepair);
+  const credit = page.rules.get('invoice.paid').handle;
+  release('3f9a1c', tenfold);
+  for (let n = 0; n < 200; n += 1) await pay(n);
+  release('wrong', credit, { 'tenfold-credit': wrong });
+  h.stage.intercept(({ name }) =>
+    name === 'TransactWriteItemsCommand' && chance.of(++draws) < 0.1
+      ? { before: sdkError('AccessDeniedException') }
+      : undefined,
+  );
+
+  const operator = h.operate();
+  const ctrlC = new AbortController();
+  Object.assign(operator.context, {
+    clock: { ...h.clock, sleep: async () => void (operator.printed.length === 120 && ctrlC.abort()) },
+    untilInterrupted: (work: (signal: AbortSignal) => unknown) => work(ctrlC.signal),
+  });
+  expect(await operator.run(...'events repair tenfold-credit --release 3f9a1c --yes'.split(' '))).toBe(2);
+  // This refund precedes its invoice, which a correct release applies later.
+  await refund(200);
+  await traffic(30);
+  const applied = Number(/(\d+) applied/.exec(await h.follow(stop))?.[1]);
+  await pay(200);
+  await traffic(10);
+  const listed = await h.follow(`${list.replace(' --stack Webhooks', '')} --limit 200`);
+  release('undo', credit, {
+    'tenfold-credit': wrong,
+    'undo-tenfold': restoreTenfold,
+    'tenfold-credit-2': removeExcess,
+  });
+  const undone = await h.follow(undo);
+  await traffic();
+  const payments = (await h.items('payments')).filter(({ invoice }) => invoice?.S !== 'in_200');
+  const verified = await h.follow(undo);
+  await h.follow(correct);
+  await traffic();
+  await h.follow(discard);
+
+  expect(applied).toBeGreaterThan(40);
+  expect(applied).toBeLessThan(120);
+  expect([listed, undone, verified]).toEqual(
+    [`${applied} events`, `${applied} events queued`, `${applied} done, 0 unfinished`].map((text) =>
+      expect.stringContaining(text),
+    ),
+  );
+  expect(payments.filter(({ cents, credits }) => Number(credits?.N) !== Number(cents?.N) * 10)).toEqual([]);
+  for (const { accountId, balance } of await h.stage.items('accounts')) {
+    const cents = left.filter((_, n) => accountId === `cus_${n % 20}`);
+    expect(balance, String(accountId)).toBe(cents.reduce((sum, each) => sum + each));
+  }
+  expect([(await h.stage.items('accounts')).length, h.parked()]).toEqual([20, []]);
 });
