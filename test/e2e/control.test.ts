@@ -1,4 +1,4 @@
-/** `pause`, `resume`, `events retry` and `events park` against the emulator, with the stack's own policies. */
+/** `pause`, `resume`, `events retry`, `events park` and `events repair` against the emulator, with the stack's own policies. */
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -29,7 +29,8 @@ const project = (url: string) => ({
     new Oncehook(stack, 'Webhooks', { entry: 'webhooks.ts', secrets: { app: new Secret(stack, 'App') }, history: true });`,
   'webhooks.ts': `
     import { defineSources, forward, stripe } from 'oncehook';
-    export const sources = defineSources({ stripe: { provider: stripe(), on: { '*': forward('${url}', { secret: 'app' }) } } });`,
+    const repairs = { wrong: { '*': async () => {} }, undo: { '*': async () => {} } };
+    export const sources = defineSources({ stripe: { provider: stripe(), on: { '*': forward('${url}', { secret: 'app' }) }, repairs } });`,
 });
 
 let aws: LocalAws;
@@ -140,4 +141,26 @@ it('`events replay` finds when history begins with only the operator policy', as
   const start = Date.parse(/History begins at (\S+),/.exec(said)?.[1] ?? '');
   expect([code, operator.denied]).toEqual([0, denied]);
   expect(Date.now() - start).toBeLessThan(3_600_000);
+});
+
+it('a repair is stopped, undone and resumed with only the operator policies', async () => {
+  const denied = [[...operator.denied], [...withPayloads.denied]];
+  const stop = async (name: string) => (await run(`events repair ${name} --stop`)).said;
+  await run('events repair wrong stripe a --yes', withPayloads);
+  await expect
+    .poll(async () => (await run('events list --source repair:wrong:stripe')).said, POLLING)
+    .toMatch(/processed/);
+  await run('pause --reason test');
+  await run('events repair wrong stripe b --yes', withPayloads);
+
+  expect(await stop('wrong')).toContain('1 applied, with 0 outbox messages; 0 running; 1 waiting');
+  await run('resume');
+  await expect.poll(() => stop('wrong'), POLLING).toContain('0 running; 0 waiting; 1 parked');
+
+  expect(await run('events repair undo --source repair:wrong:stripe --yes', withPayloads)).toMatchObject({
+    code: 0,
+    said: expect.stringContaining('stripe a  repair queued'),
+  });
+  expect((await run('events repair wrong --resume --yes')).code).toBe(0);
+  expect([operator.denied, withPayloads.denied]).toEqual(denied);
 });
