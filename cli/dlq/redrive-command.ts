@@ -8,23 +8,13 @@ import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { withLeftOutRepairs } from './left-out-repairs.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
-import { describeOutcome, type RedriveOutcome, type RedriveSelection, redriveDeadLetters } from './redrive.ts';
+import { type RedriveSelection, redriveDeadLetters } from './redrive.ts';
+import { describeOutcome, type RedriveOutcome, SUMMARIES } from './redrive-outcome.ts';
 import { nameOf } from './report.ts';
 import { type ChoiceOptions, explainNoMatch, requireChoice } from './select-messages.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
 export type RedriveOptions = ChoiceOptions & RedriveSelection;
-
-const SUMMARIES: Readonly<Record<RedriveOutcome['kind'], string>> = {
-  redriven: 'redriven',
-  expired: 'skipped as possibly older than the dedup window (see --process-expired)',
-  ambiguous: 'skipped as possibly applied under an earlier event ID (see --process-ambiguous)',
-  unconfirmed: 'skipped as possibly applied by a route without db.route (see --process-unconfirmed)',
-  recent: 'skipped as just parked (review them, then redrive with --id or --because)',
-  discarded: 'skipped as discarded (delete with dlq discard)',
-  unreadable: 'skipped as unreadable',
-  again: 'skipped as already redriven in this run',
-};
 
 export async function redrive(options: RedriveOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;

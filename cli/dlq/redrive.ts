@@ -6,7 +6,6 @@
  * the run ends.
  */
 
-import { assertNever } from '../../lambda/core/assert-never.ts';
 import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts';
 import { isDiscarded } from '../../lambda/core/inbox/claim-verdict.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
@@ -30,23 +29,8 @@ import type { HeldMessages } from './hold-messages.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
+import type { RedriveOutcome } from './redrive-outcome.ts';
 import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from './select-messages.ts';
-
-export type RedriveOutcome =
-  | { readonly kind: 'redriven'; readonly forced: boolean }
-  /** The message may be older than the dedup window. */
-  | { readonly kind: 'expired' }
-  /** The event may have been applied under an earlier release's event ID. */
-  | { readonly kind: 'ambiguous' }
-  /** A route without `db.route` may have applied the event. */
-  | { readonly kind: 'unconfirmed' }
-  /** The event was parked during this run, so the operator's override does not cover it. */
-  | { readonly kind: 'recent' }
-  /** A leftover message of a discarded event. */
-  | { readonly kind: 'discarded' }
-  | { readonly kind: 'unreadable'; readonly problem: string }
-  /** This run has already redriven the event. The message is either a duplicate, or the event failed again. */
-  | { readonly kind: 'again' };
 
 /** With each override, the operator accepts the risk that an event is applied a second time. */
 export interface RedriveOverrides {
@@ -290,27 +274,4 @@ export function toOutgoing(deadLetter: Readable, force: boolean): OutgoingMessag
         ? undefined
         : { groupId: message.groupId, deduplicationId: `${message.messageId}-${message.receives}` },
   };
-}
-
-export function describeOutcome(outcome: RedriveOutcome): string {
-  switch (outcome.kind) {
-    case 'redriven':
-      return outcome.forced ? 'redriven (forced)' : 'redriven';
-    case 'expired':
-      return 'skipped: it may be older than the dedup window';
-    case 'ambiguous':
-      return 'skipped: it may have been applied under its earlier event ID';
-    case 'unconfirmed':
-      return 'skipped: a route without db.route may have applied it';
-    case 'recent':
-      return 'skipped: it was just parked and needs its own decision';
-    case 'discarded':
-      return 'skipped: it was discarded';
-    case 'unreadable':
-      return `skipped: ${outcome.problem}`;
-    case 'again':
-      return 'skipped: already redriven in this run';
-    default:
-      return assertNever(outcome);
-  }
 }

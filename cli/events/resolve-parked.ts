@@ -5,7 +5,8 @@ import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq
 import { withUnqueued } from '../dlq/open-dlq.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { createRecordDiscard } from '../dlq/record-discard.ts';
-import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
+import { type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
+import { describeOutcome } from '../dlq/redrive-outcome.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';

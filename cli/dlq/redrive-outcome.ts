@@ -1,0 +1,53 @@
+import { assertNever } from '../../lambda/core/assert-never.ts';
+
+/** How the redrive of one dead letter ended. */
+export type RedriveOutcome =
+  | { readonly kind: 'redriven'; readonly forced: boolean }
+  /** The message may be older than the dedup window. */
+  | { readonly kind: 'expired' }
+  /** The event may have been applied under an earlier release's event ID. */
+  | { readonly kind: 'ambiguous' }
+  /** A route without `db.route` may have applied the event. */
+  | { readonly kind: 'unconfirmed' }
+  /** The event was parked during this run, so the operator's override does not cover it. */
+  | { readonly kind: 'recent' }
+  /** A leftover message of a discarded event or outbox message. */
+  | { readonly kind: 'discarded' }
+  | { readonly kind: 'unreadable'; readonly problem: string }
+  /** This run has already redriven the event. The message is either a duplicate, or the event failed again. */
+  | { readonly kind: 'again' };
+
+/** What follows each count in the summary of `dlq redrive`. */
+export const SUMMARIES: Readonly<Record<RedriveOutcome['kind'], string>> = {
+  redriven: 'redriven',
+  expired: 'skipped as possibly older than the dedup window (see --process-expired)',
+  ambiguous: 'skipped as possibly applied under an earlier event ID (see --process-ambiguous)',
+  unconfirmed: 'skipped as possibly applied by a route without db.route (see --process-unconfirmed)',
+  recent: 'skipped as just parked (review them, then redrive with --id or --because)',
+  discarded: 'skipped as discarded (delete with dlq discard)',
+  unreadable: 'skipped as unreadable',
+  again: 'skipped as already redriven in this run',
+};
+
+export function describeOutcome(outcome: RedriveOutcome): string {
+  switch (outcome.kind) {
+    case 'redriven':
+      return outcome.forced ? 'redriven (forced)' : 'redriven';
+    case 'expired':
+      return 'skipped: it may be older than the dedup window';
+    case 'ambiguous':
+      return 'skipped: it may have been applied under its earlier event ID';
+    case 'unconfirmed':
+      return 'skipped: a route without db.route may have applied it';
+    case 'recent':
+      return 'skipped: it was just parked and needs its own decision';
+    case 'discarded':
+      return 'skipped: it was discarded';
+    case 'unreadable':
+      return `skipped: ${outcome.problem}`;
+    case 'again':
+      return 'skipped: already redriven in this run';
+    default:
+      return assertNever(outcome);
+  }
+}
