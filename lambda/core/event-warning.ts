@@ -11,6 +11,8 @@ const ADVICE = {
     'A work call was rejected, but the handler returned and its other writes committed. The log names the call. Check whether a write or message is missing. To stop such events, rethrow the error or set strict: true.',
   'unawaited-read':
     'The handler returned while a work.get or work.query was running, as happens with forEach(async …). Check whether the writes after that read are missing. Await the read, and set strict: true to stop such events.',
+  'failed-call':
+    'A step returned an AWS response with failed or unprocessed entries, or with a FunctionError, and was recorded as done. The log names the step. Check what is missing, and make the step throw in that case, or use publish().',
   'outside-query':
     "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Await every query and use the ambient client that you passed to the adapter, or wrap the query in outsideTransaction().",
   'caught-error':
@@ -43,10 +45,18 @@ const ADVICE = {
 export type EventWarning = keyof typeof ADVICE;
 
 /** The warnings that `strict` turns into failures. The list must never grow: that would fail events that now commit. */
-export const HANDLER_WARNINGS: readonly HandlerWarning[] = ['error-result', 'rejected-work', 'unawaited-read'];
+export const STRICT_WARNINGS: readonly HandlerWarning[] = ['error-result', 'rejected-work', 'unawaited-read'];
+
+/** The warnings that `ignoreWarnings` accepts. */
+export const HANDLER_WARNINGS: readonly HandlerWarning[] = [
+  'error-result',
+  'rejected-work',
+  'unawaited-read',
+  'failed-call',
+];
 
 /** A sign that a handler or consumer returned without finishing its work. */
-export type HandlerWarning = 'error-result' | 'rejected-work' | 'unawaited-read';
+export type HandlerWarning = 'error-result' | 'rejected-work' | 'unawaited-read' | 'failed-call';
 
 export const isHandlerWarning = (word: unknown): word is HandlerWarning =>
   HANDLER_WARNINGS.some((each) => each === word);

@@ -1,6 +1,6 @@
 /** Decides what happens to a handler run that returned, but may have done only part of its work. */
 import type { InboundEvent } from '../../core/event.ts';
-import type { HandlerWarning } from '../../core/event-warning.ts';
+import { type HandlerWarning, STRICT_WARNINGS } from '../../core/event-warning.ts';
 import { describeFailure, isError, type MapStack } from '../../core/failure.ts';
 import type { Strictness } from '../../core/handler/hooks.ts';
 import type { Telemetry } from '../../core/ports.ts';
@@ -16,7 +16,7 @@ type EventName = Pick<InboundEvent, 'source' | 'eventId'>;
 /**
  * Returns the mistakes of a run that the user has not chosen to ignore.
  *
- * @throws With `strict`, the error of the first one. A rejected call comes first, because it often causes an error result.
+ * @throws With `strict`, the error of the first one that it covers. A rejected call comes first, because it often causes an error result.
  */
 export function reviewRun(
   { strict, ignoreWarnings = [] }: Strictness,
@@ -29,7 +29,8 @@ export function reviewRun(
     ...(error === undefined ? [] : [{ warning: 'error-result' as const, error }]),
   ];
   const mistakes = all.filter(({ warning }) => !ignoreWarnings.includes(warning));
-  if (strict === true && mistakes[0] !== undefined) throw mistakes[0].error;
+  const fatal = mistakes.find(({ warning }) => strict === true && STRICT_WARNINGS.includes(warning));
+  if (fatal !== undefined) throw fatal.error;
   return mistakes;
 }
 
@@ -46,6 +47,7 @@ const MESSAGES: Readonly<Record<HandlerWarning, string>> = {
   'error-result': 'the handler returned a failure instead of throwing it',
   'rejected-work': 'the handler returned although a work call was rejected',
   'unawaited-read': 'the handler returned before a read had finished',
+  'failed-call': 'an AWS call in a step failed with status 200',
 };
 
 /** Logs each mistake with its cause and line, and returns the warnings. */

@@ -123,11 +123,11 @@ export function createUnitOfWork(
       messages.push(toMessage(outboxId(claim.event.key, number), topic, payload, group));
     },
     async step<T>(name: string, run: (key: string) => Promise<T>, stepOptions: StepOptions<T> = {}) {
-      if (alsoOnce === undefined) return steps.run(name, run, stepOptions, claim.event);
+      if (alsoOnce === undefined) return calls.noteStep(name, await steps.run(name, run, stepOptions, claim.event));
       if (hasRead) throw readBeforeNamedStep(`step ${name}`);
       runningNamedSteps += 1;
       try {
-        return await steps.run(name, run, stepOptions, alsoOnce);
+        return calls.noteStep(name, await steps.run(name, run, stepOptions, alsoOnce));
       } finally {
         runningNamedSteps -= 1;
       }

@@ -2,12 +2,13 @@
 import { isOncehookError } from '../../core/errors.ts';
 import type { HandlerWarning } from '../../core/event-warning.ts';
 import { abandon } from './abandon.ts';
+import { failedFieldOf } from './failed-call.ts';
 import { invalidWork } from './writes.ts';
 
 /** A sign that a handler returned without finishing its event. */
 export interface Mistake {
   readonly warning: HandlerWarning;
-  /** The error that fails the attempt under `strict`. */
+  /** The error that is logged, or that fails the attempt under `strict`. */
   readonly error: unknown;
 }
 
@@ -24,13 +25,15 @@ export interface CallWatch {
   ): (...args: Args) => Promise<Value>;
   /** Like `request`, for a call that must have finished when the handler returns. */
   read: CallWatch['request'];
+  /** Checks a step's result for a failure that AWS reported with status 200, and returns the result. */
+  noteStep<Result>(name: string, result: Result): Result;
   /** Call as soon as the handler has returned or thrown. */
   noteReturn(): void;
   /** Makes all further calls late. */
   close(): void;
   /** @throws OncehookError `INVALID_WORK` after `close`. */
   requireOpen(name: string): void;
-  /** The first rejected call, and the first read that outlived the handler. */
+  /** The first rejected call, the first read that outlived the handler, and the first step with a failed call. */
   mistakes(): readonly Mistake[];
 }
 
@@ -47,6 +50,7 @@ export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
   let hasReturned = false;
   let rejected: Mistake | undefined;
   let unawaited: Mistake | undefined;
+  let failed: Mistake | undefined;
   /** For each running read, an error with the stack of its call. */
   const running = new Set<Error>();
   const reported = new Set<string>();
@@ -96,6 +100,12 @@ export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
         running.add(error);
         return read.finally(() => running.delete(error));
       }),
+    noteStep(name, result) {
+      const field = failedFieldOf(result);
+      if (field !== undefined)
+        failed ??= { warning: 'failed-call', error: new Error(`step ${name} reported a failure in ${field}`) };
+      return result;
+    },
     noteReturn() {
       const [error] = running;
       if (error !== undefined) unawaited = { warning: 'unawaited-read', error };
@@ -107,6 +117,6 @@ export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
     requireOpen(name) {
       if (!isOpen) throw lateCall(name);
     },
-    mistakes: () => [rejected, unawaited].filter((mistake) => mistake !== undefined),
+    mistakes: () => [rejected, unawaited, failed].filter((mistake) => mistake !== undefined),
   };
 }

@@ -1,0 +1,163 @@
+import {
+  BatchExecuteStatementCommand,
+  BatchGetItemCommand,
+  BatchWriteItemCommand,
+  DynamoDBClient,
+} from '@aws-sdk/client-dynamodb';
+import { EventBridgeClient, PutEventsCommand } from '@aws-sdk/client-eventbridge';
+import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
+import { DeleteObjectsCommand, S3Client } from '@aws-sdk/client-s3';
+import { SendMessageBatchCommand, SQSClient } from '@aws-sdk/client-sqs';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { defineSources, type Handler, type HandlerOptions, onceConsumer, stripe } from '../../../../lambda/oncehook.ts';
+import { attempt } from '../../../../lambda/testing.ts';
+import { testReceiver } from '../../../../packages/local/testing.ts';
+import { startRoute } from '../../../support/route-server.ts';
+
+let printed: unknown[][];
+beforeEach(() => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  printed = warn.mock.calls;
+  return () => warn.mockRestore();
+});
+
+const calling =
+  (call: () => Promise<unknown>): Handler =>
+  async (_event, work) =>
+    void (await work.step('send', call));
+const warningsAfter = async (call: () => Promise<unknown>) => {
+  const { outcome, warnings } = await attempt(calling(call), { body: {} });
+  return [outcome, warnings];
+};
+
+const optionsFor = (endpoint: string) => ({
+  endpoint,
+  region: 'us-east-1',
+  credentials: { accessKeyId: 'x', secretAccessKey: 'x' },
+});
+type Options = ReturnType<typeof optionsFor>;
+type Reply = { readonly body: object | string; readonly headers?: Record<string, string> };
+const Key = { id: { S: 'private' } };
+
+describe('a step that returns the 200 response of a real client', () => {
+  it.each<[string, (options: Options) => Promise<unknown>, Reply, Reply]>([
+    [
+      'PutEvents',
+      (options) => new EventBridgeClient(options).send(new PutEventsCommand({ Entries: [{}] })),
+      { body: { FailedEntryCount: 0, Entries: [{ EventId: '1' }] } },
+      { body: { FailedEntryCount: 1, Entries: [{ ErrorCode: 'InternalFailure', ErrorMessage: 'private' }] } },
+    ],
+    [
+      'SendMessageBatch',
+      (options) =>
+        new SQSClient(options).send(
+          new SendMessageBatchCommand({ QueueUrl: options.endpoint, Entries: [{ Id: 'a', MessageBody: 'x' }] }),
+        ),
+      { body: { Successful: [], Failed: [] } },
+      { body: { Successful: [], Failed: [{ Id: 'private', Code: 'InternalError', SenderFault: false }] } },
+    ],
+    [
+      'BatchWriteItem',
+      (options) => new DynamoDBClient(options).send(new BatchWriteItemCommand({ RequestItems: {} })),
+      { body: { UnprocessedItems: {} } },
+      { body: { UnprocessedItems: { orders: [{ DeleteRequest: { Key } }] } } },
+    ],
+    [
+      'BatchGetItem',
+      (options) => new DynamoDBClient(options).send(new BatchGetItemCommand({ RequestItems: {} })),
+      { body: { Responses: { orders: [{ Error: { S: 'data' } }] }, UnprocessedKeys: {} } },
+      { body: { UnprocessedKeys: { orders: { Keys: [Key] } } } },
+    ],
+    [
+      'BatchExecuteStatement',
+      (options) => new DynamoDBClient(options).send(new BatchExecuteStatementCommand({ Statements: [] })),
+      { body: { Responses: [{ TableName: 'orders' }] } },
+      { body: { Responses: [{}, { Error: { Code: 'ThrottlingError', Message: 'private' } }] } },
+    ],
+    [
+      'Invoke',
+      (options) => new LambdaClient(options).send(new InvokeCommand({ FunctionName: 'f' })),
+      { body: { ok: true } },
+      { body: { errorMessage: 'private' }, headers: { 'x-amz-function-error': 'Unhandled' } },
+    ],
+    [
+      'DeleteObjects',
+      (options) =>
+        new S3Client({ ...options, forcePathStyle: true }).send(
+          new DeleteObjectsCommand({ Bucket: 'b', Delete: { Objects: [{ Key: 'k' }] } }),
+        ),
+      { body: '<DeleteResult><Deleted><Key>k</Key></Deleted></DeleteResult>' },
+      { body: '<DeleteResult><Error><Key>private</Key><Code>AccessDenied</Code></Error></DeleteResult>' },
+    ],
+  ])('to %s warns only if it reports a failure, and logs none of its data', async (_, call, ...replies) => {
+    const { url, close } = await startRoute((response, count) => {
+      const { body, headers = {} } = replies[count - 1] ?? replies[0];
+      response.writeHead(200, headers).end(typeof body === 'string' ? body : JSON.stringify(body));
+    });
+    onTestFinished(close);
+    const send = () => call(optionsFor(url));
+
+    expect(await warningsAfter(send)).toEqual(['committed', undefined]);
+    expect(await warningsAfter(send)).toEqual(['committed', ['failed-call']]);
+    expect(printed).toMatchObject([[expect.any(String), { errorMessage: expect.stringMatching(/^step send /) }]]);
+    expect(JSON.stringify(printed)).not.toContain('private');
+  });
+});
+
+const $metadata = { httpStatusCode: 200 };
+
+it.each<[string, unknown, string[] | undefined]>([
+  ["Kinesis's PutRecords", { $metadata, FailedRecordCount: 2 }, ['failed-call']],
+  ["Firehose's PutRecordBatch", { $metadata, FailedPutCount: 1 }, ['failed-call']],
+  ["ECS's RunTask", { $metadata, tasks: [], failures: [{ reason: 'RESOURCE:CPU' }] }, ['failed-call']],
+  ['several calls', [{ $metadata }, { $metadata, Failed: [{}] }], ['failed-call']],
+  ['another API', { Failed: [1], Errors: ['x'] }, undefined],
+  ['nothing', null, undefined],
+])('the result of %s gives the warnings %j', async (_, result, warnings) => {
+  expect(await warningsAfter(async () => result)).toEqual(['committed', warnings]);
+});
+
+describe('in testReceiver', () => {
+  const failing = async () => ({ $metadata, FailedEntryCount: 1 });
+  async function outcomesOf(handle: Handler, options: HandlerOptions = {}) {
+    const sources = defineSources({ shop: { provider: stripe(), on: { '*': handle } } }, options);
+    const consumer = onceConsumer(async (_message, work) => void (await work.step('send', failing)), options);
+    const receiver = await testReceiver({ sources, consumer, redirectSdk: false });
+    onTestFinished(receiver.close);
+    await receiver.send('shop', { id: 'evt_1', type: 'paid' });
+    await receiver.drain();
+    return receiver.outcomes;
+  }
+
+  it('it does not fail an event under strict, and is not enumerable', async () => {
+    const outcomes = await outcomesOf(calling(failing), { strict: true });
+
+    expect(outcomes).toEqual([{ source: 'shop', id: 'evt_1', type: 'paid', outcome: 'processed' }]);
+    expect(outcomes[0]?.warnings).toEqual(['failed-call']);
+  });
+
+  it('it does not hide a mistake that strict rejects', async () => {
+    const outcomes = await outcomesOf(
+      async (_event, work) => work.step('send', failing).then(() => ({ statusCode: 500 })),
+      { strict: true },
+    );
+
+    expect(outcomes.at(-1)).toMatchObject({ outcome: 'parked', error: { name: 'ErrorResult' } });
+  });
+
+  it("it is raised for a consumer, and for a step of an event's earlier attempt", async () => {
+    const outcomes = await outcomesOf(async (_event, work) => {
+      await work.step('send', failing);
+      if (work.attempt === 1) throw new Error('first attempt');
+      work.emit('sent', {});
+    });
+
+    expect(outcomes.map(({ warnings }) => warnings)).toEqual([undefined, ['failed-call'], ['failed-call']]);
+  });
+
+  it('ignoreWarnings silences it', async () => {
+    const outcomes = await outcomesOf(calling(failing), { ignoreWarnings: ['failed-call'] });
+
+    expect([outcomes[0]?.warnings, printed]).toEqual([undefined, []]);
+  });
+});
