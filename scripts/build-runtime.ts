@@ -134,6 +134,8 @@ const withoutUnused: Plugin = {
     for (const name of ['@smithy/core/event-streams', '@aws-sdk/endpoint-cache', 'bowser']) {
       onResolve({ filter: new RegExp(`^${name}$`) }, () => unused);
     }
+    // The signer needs it only for the messages of an event stream.
+    onResolve({ filter: /^\.\/HeaderFormatter$/ }, () => unused);
     // The fallback for platforms without node:crypto.
     onResolve({ filter: /\/Sha256Js$/ }, () => unused);
     onResolve({ filter: /^node:fs$/ }, ({ importer }) =>
@@ -141,7 +143,7 @@ const withoutUnused: Plugin = {
     );
     onLoad({ filter: /.*/, namespace: 'unused' }, () => ({
       contents:
-        'export class ReadStream {} export class EndpointCache {} export class Sha256Js {} export const fstatSync = undefined, lstatSync = undefined;',
+        'export class ReadStream {} export class EndpointCache {} export class HeaderFormatter {} export class Sha256Js {} export const fstatSync = undefined, lstatSync = undefined;',
     }));
   },
 };

@@ -176,7 +176,7 @@ describe('the receive function', () => {
     expect(files).toContain('lambda/adapters/environment-credentials.ts');
     expect(
       files.filter((file) =>
-        /credential-provider-(?!env)|client-sso|token-providers|client-s3|event-streams|bowser|commander|\.(?:sample|api)\.ts$|^(?!lambda|node_modules|built-in:|unused:)/.test(
+        /credential-provider-(?!env)|client-sso|token-providers|client-s3|event-streams|HeaderFormatter|bowser|commander|\.(?:sample|api)\.ts$|^(?!lambda|node_modules|built-in:|unused:)/.test(
           file,
         ),
       ),
