@@ -102,3 +102,18 @@ it('a function that resumes after its lease sends nothing', async () => {
 
   expect(h.sent).toEqual([]);
 });
+
+it("an earlier handler's step with a target's name does not count as a send", async () => {
+  const h = await aDeployment([], {}, async (_event, work) => {
+    await work.step('orders', async () => 'done');
+    throw new Error('down');
+  });
+  await h.deliver('e1');
+
+  const deployed = defineSources({ shop: { provider: hmac(SHOP), on: { paid: publish('orders') } } });
+  for (const [name, source] of deployed) Object(await h.deployment.sources()).set(name, source);
+  h.clock.advance(hours(1));
+  await h.workAll();
+
+  expect(h.sent).toHaveLength(1);
+});
