@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { createBuses } from '../../../lambda/adapters/publish/buses.ts';
 import { createTargets } from '../../../lambda/adapters/publish/targets.ts';
-import { hours, toIso } from '../../../lambda/core/time.ts';
+import { seconds, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, onceConsumer, publish, stripe } from '../../../lambda/oncehook.ts';
 import { createTestClock } from '../../../packages/local/testing/clock.ts';
 import type { Interference } from '../../../packages/local/testing/control.ts';
@@ -45,7 +45,7 @@ it(`300 events reach every target under one key each, despite crashes, failed en
   }: {
     input: { QueueUrl: string; MessageBody: string; MessageAttributes: { id: { StringValue: string } } };
   }) => {
-    if (happens('outage', input.QueueUrl === 'audit' && clock.now() < T0 + hours(0.05))) throw new Error('timed out');
+    if (happens('outage', input.QueueUrl === 'audit' && clock.now() < T0 + seconds(60))) throw new Error('timed out');
     return {
       MessageId: accept(input.QueueUrl.replace('.fifo', ''), input.MessageAttributes.id.StringValue, input.MessageBody),
     };
@@ -85,13 +85,14 @@ it(`300 events reach every target under one key each, despite crashes, failed en
     for (let waiting = events; waiting.length > 0; await pipeline.runQueues(clock.now(), telemetry)) {
       const unacknowledged: object[] = [];
       for (const event of waiting) {
+        clock.reach(clock.now() + seconds(1));
         for (const source of defined.values()) {
           const { statusCode } = await pipeline.receive(buildRequest(source, event, {}, clock.now()), telemetry);
           if (statusCode >= 300) unacknowledged.push(event);
         }
       }
       waiting = unacknowledged;
-      clock.reach(clock.now() + 60_000);
+      clock.reach(clock.now() + seconds(60));
     }
     await pipeline.runQueues(Number.POSITIVE_INFINITY, telemetry);
   }
