@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
+import { createOperatorMessages } from '../../cli/aws/operator-messages.ts';
+import { plus } from '../../lambda/core/time.ts';
 import { defineSources, standardWebhooks } from '../../lambda/oncehook.ts';
 import * as entry from '../../lambda/postgres.ts';
+import { TABLES } from '../support/config.ts';
+import { T0 } from '../support/manual-clock.ts';
+import { lostResponse } from '../support/protocol.ts';
 import { useServers } from './support/conformance.ts';
 import { resetDatabase, runSql } from './support/fixture.ts';
 import { PG } from './support/libraries.ts';
@@ -63,6 +68,42 @@ it('an outage of over a day parks the event and the message as possibly applied,
   outage.redrive();
   await outage.runFor(1);
   expect(await outage.totals()).toEqual([2, 2]);
+});
+
+/** Holds the message of the first event, ten minutes after the start. */
+function holdMessage({ stage }: Awaited<ReturnType<typeof startOutage>>) {
+  const messages = createOperatorMessages({ client: stage.client, table: TABLES.inbox, isLocal: true });
+  const action = { at: plus(T0, 600_000), by: 'ada', reason: 'wrong amount' };
+  return messages.hold({ id: 'shop#evt_0#1', topic: 'receipt', createdAt: T0 }, action, 'forever');
+}
+
+it('a message that is held before its first attempt is parked after an outage, and a redrive applies it once', async () => {
+  const outage = await startOutage(1);
+
+  expect(await holdMessage(outage)).toEqual({ isChanged: true, found: 'no-row' });
+  await outage.runFor(1);
+  await servers().start();
+  await outage.runFor(2);
+
+  expect(outage.parked()).toMatchObject([{ attributes: { id: 'shop#evt_0#1', reason: 'operator' } }]);
+  outage.redrive();
+  await outage.runFor(1);
+  expect(await outage.totals()).toEqual([2, 2]);
+});
+
+it('a held message that SQL has already committed is marked as processed instead of being parked', async () => {
+  const outage = await startOutage(1);
+  await servers().start();
+  outage.stage.intercept(({ input }) =>
+    /outbox:#shop#evt_0#1.*"processed"/.test(JSON.stringify(input)) ? { before: lostResponse() } : undefined,
+  );
+  await outage.runFor(0.25);
+  outage.stage.intercept(undefined);
+
+  expect(await holdMessage(outage)).toEqual({ isChanged: true, found: 'waiting' });
+  await outage.runFor(2);
+
+  expect([outage.parked(), await outage.pending(), await outage.totals()]).toEqual([[], 0, [2, 2]]);
 });
 
 it('events wait while the server is a standby, and are applied after it is promoted', async () => {

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { createOperatorMessages } from '../../../cli/aws/operator-messages.ts';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
 import { days, plus } from '../../../lambda/core/time.ts';
+import { TABLES } from '../../support/config.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { aConsumer, addAmount, ID } from './a-consumer.ts';
 
@@ -30,6 +32,14 @@ describe("an operator's write to a message's row", () => {
       lastError: { message: 'boom' },
       nextAttemptAt: undefined,
     });
+  });
+
+  it('reports its own write as a change if the SDK sends it twice', async () => {
+    const { client } = (await aFailedMessage()).stage;
+    const send = (command: never) => client.send(command).then(() => client.send(command));
+    const { hold } = createOperatorMessages({ client: { send: send as never }, table: TABLES.inbox, isLocal: false });
+
+    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'waiting' });
   });
 
   it('creates a held row for a message without an attempt, unless its row may have expired', async () => {
