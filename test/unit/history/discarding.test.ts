@@ -298,5 +298,11 @@ describe('a parked repair', () => {
     expect(await h.balances()).toMatchObject({ b1: 10, b2: 1 });
     expect(notes).toContain(`\`npx oncehook inbox clear ${REPAIRS} b1 --reason TEXT`);
     expect(notes).not.toContain('provider');
+
+    await h.run(`inbox clear ${REPAIRS} b1 --reason TEXT --yes`);
+    await h.run('events repair tenfold --release bad --yes');
+    await h.workAll();
+
+    expect(await h.balances()).toMatchObject({ b1: 1, b2: 1 });
   });
 });
