@@ -63,6 +63,35 @@ it('a SQL repair that committed before a crash is not run again, or parked by a 
   ]);
 });
 
+it('a SQL repair that committed before it was stopped is found, and only then undone', async () => {
+  const { db, balances } = await aDatabase();
+  const credit = (amount: number) =>
+    db.handler(async (event, work) => {
+      await work.tx.query('insert into credits values ($1, $2)', [event.id, amount]);
+      work.emit('receipt', { amount });
+    });
+  const h = await aLedger();
+  h.release('bad', { on: { paid: credit(10) } });
+  await h.pay('e1', 'e2');
+  h.release('fixed', { repairs: { tenfold: { paid: credit(-90) }, undo: { paid: credit(90) } } });
+  const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
+  const undo = () => h.run('events repair undo --source repair:tenfold:ledger --yes');
+  await h.run('events repair tenfold --release bad --yes');
+  h.stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { before: denied } : undefined));
+  await h.work();
+  h.stage.intercept(undefined);
+  await h.run('events repair tenfold --stop');
+
+  const early = await undo();
+  h.clock.advance(hours(1));
+  await h.workAll();
+  const late = await undo();
+  await h.workAll();
+
+  expect([early.code, early.printed, late.code, late.printed]).toEqual([2, [], 0, ['ledger e1  repair queued']]);
+  expect(await balances()).toEqual({ e1: 10, e2: 10 });
+});
+
 it('db.route runs once more for the events of a period, if the replay is killed at any request and repeated', async () => {
   const { db, pool, balances } = await aDatabase();
   let isBroken = false;
