@@ -28,9 +28,11 @@ const project = (url: string) => ({
     const stack = new Stack(new App(), 'Shop');
     new Oncehook(stack, 'Webhooks', { entry: 'webhooks.ts', secrets: { app: new Secret(stack, 'App') }, history: true });`,
   'webhooks.ts': `
-    import { defineSources, forward, stripe } from 'oncehook';
+    import { defineSources, forward, onceConsumer, RetryLater, stripe } from 'oncehook';
+    const on = { '*': forward('${url}', { secret: 'app' }), receipt: async (event, work) => work.emit('receipt', {}) };
     const repairs = { wrong: { '*': async () => {} }, undo: { '*': async () => {} } };
-    export const sources = defineSources({ stripe: { provider: stripe(), on: { '*': forward('${url}', { secret: 'app' }) }, repairs } });`,
+    export const sources = defineSources({ stripe: { provider: stripe(), on, repairs, tags: ({ id }) => ['cus_' + id] } });
+    export const consumer = onceConsumer(() => Promise.reject(new RetryLater(3600, 'the mail API is down')));`,
 });
 
 let aws: LocalAws;
@@ -79,8 +81,8 @@ async function run(line: string, { endpoints, credentials }: Principal = operato
   return { code, said: [...cli.noted, ...cli.printed].join('\n') };
 }
 
-async function deliver(id: string): Promise<number> {
-  const payload = JSON.stringify({ id, type: 'invoice.paid' });
+async function deliver(id: string, type = 'invoice.paid'): Promise<number> {
+  const payload = JSON.stringify({ id, type });
   const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret: aws.secrets['stripe']?.[0] ?? '' });
   return (
     await fetch(aws.webhookUrl('stripe'), { method: 'POST', body: payload, headers: { 'stripe-signature': signature } })
@@ -131,6 +133,25 @@ it('`events retry` needs only the operator policy, and `events park` also needs 
 
   await expect.poll(() => applied, POLLING).toEqual(['good']);
   expect((await run('dlq list')).said).toMatch(/operator +stripe poison/);
+});
+
+it('a waiting message is found, retried, parked and discarded with only the operator policy', async () => {
+  const denied = [...operator.denied];
+  await deliver('7', 'receipt');
+  await expect.poll(async () => (await run('events list --message-status failed')).said, POLLING).toContain('stripe 7');
+
+  for (const [line, said] of [
+    ['doctor --no-probes', '1 message waiting'],
+    ['events retry --all', 'Left out: 1 waiting outbox message'],
+    ['events retry --messages --all --yes', '1 message queued'],
+    ['events park --messages --tag cus_7 --yes', '1 message parked'],
+    ['dlq discard --queue outbox --tag cus_7 --reason request --yes', '1 discarded'],
+    ['events list --message-status discarded', 'stripe 7'],
+  ] as const)
+    expect((await run(line)).said).toContain(said);
+
+  expect(operator.denied).toEqual(denied);
+  expect(await run('events erase --tag cus_7 --inbox --reason request --yes', withPayloads)).toMatchObject({ code: 0 });
 });
 
 it('`events replay` finds when history begins with only the operator policy', async () => {
