@@ -20,6 +20,7 @@ export const TEMPLATES = {
   'stripe-billing': { folder: 'examples/stripe-billing', summary: 'Stripe SDK, zod, ElectroDB and an index query' },
   'stripe-postgres': { folder: 'examples/stripe-postgres', summary: 'Stripe subscriptions in PostgreSQL with Drizzle' },
   'github-app': { folder: 'examples/github-app', summary: 'Octokit, the Powertools logger and Sentry' },
+  publish: { folder: 'examples/publish', summary: 'Stripe events to an EventBridge bus and an SQS queue' },
 } as const;
 
 export type TemplateName = keyof typeof TEMPLATES;

@@ -1,8 +1,10 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ReceiveMessageCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { expect, it } from 'vitest';
 import { blocksOf, commandsOf } from '../../unit/docs/pages.ts';
+import { shell } from '../shell.ts';
 import { attach } from './inspector-client.ts';
 import { useTemplate } from './template.ts';
 
@@ -26,6 +28,33 @@ it('runs the local commands in its README without an account', async () => {
   await using _emulator = await start();
 
   expect(await run(commands.join(' && '))).toMatch(/1 processed, 1 duplicate.*Dedup hits: 1 \(/s);
+});
+
+it('creates the publish template, which passes its tests and publishes the event from its README', async () => {
+  // It needs no package that this project lacks, so it shares this installation.
+  const project = join(folder, '../publish');
+  await run('npx oncehook init ../publish --template publish');
+  symlinkSync(join(folder, 'node_modules'), join(project, 'node_modules'));
+  const packagesOf = (file: string) => {
+    const { dependencies, devDependencies } = JSON.parse(read(file));
+    return { ...dependencies, ...devDependencies };
+  };
+  expect(packagesOf('package.json')).toMatchObject(packagesOf('../publish/package.json'));
+  expect(await shell('npm test', project)).toMatch(/pass 2/);
+  await using emulator = await start('', project);
+
+  await shell(commandsOf('examples/publish/README.md').find((line) => line.includes(' send ')) ?? '', project);
+
+  await emulator.printed(/receive +processed .*receive +duplicate/s);
+  expect(emulator.output().match(/ bus .*/g)).toEqual([
+    expect.stringMatching(/Billing\w+ received +stripe +invoice\.paid +oncehook:[0-9a-f]{64} .*"amount_paid": ?4900/),
+  ]);
+  const { queues, region, credentials, endpoints } = JSON.parse(read('../publish/.oncehook/local.json'));
+  const sqs = new SQSClient({ endpoint: endpoints.sqs, region, credentials });
+  const { Messages } = await sqs.send(
+    new ReceiveMessageCommand({ QueueUrl: queues['target:invoices'], MaxNumberOfMessages: 10 }),
+  );
+  expect(Messages).toMatchObject([{ Body: expect.stringContaining('invoice.paid') }]);
 });
 
 it('start --inspect holds a TypeScript breakpoint past the timeout, and is ready again after a reload', async () => {

@@ -59,8 +59,8 @@ export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }
     expect(Object.keys(JSON.parse(template).Outputs)).toContain(/\w*WebhookUrl\w*/.exec(read('README.md'))?.[0]);
   });
 
-  async function start(options = '') {
-    const emulator = await startCommand(`npm start -- --port 0 ${options}`, 'Oncehook is ready', { cwd: folder, env });
+  async function start(options = '', cwd = folder) {
+    const emulator = await startCommand(`npm start -- --port 0 ${options}`, 'Oncehook is ready', { cwd, env });
     return {
       ...emulator,
       /** Waits for matching output and returns the first group. */

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { testReceiver, testSchedules } from 'oncehook-local/testing';
+import { sources } from '../lambda/webhooks.ts';
+
+const targets = { billing: 'bus', invoices: 'queue' } as const;
+const paid = { id: 'evt_1', type: 'invoice.paid', data: { object: { id: 'in_1' } } };
+const refunded = { id: 'evt_2', type: 'charge.refunded', data: { object: { id: 'ch_1' } } };
+
+test('each event reaches its targets under one key, despite duplicates and crashes', async () => {
+  await testSchedules({
+    receiver: () => testReceiver({ sources, targets }),
+    events: [paid, refunded].map((body) => ({ source: 'stripe', body })),
+    check({ published }) {
+      // A crash can repeat a send, so deduplicate by key, as a reader must.
+      const copies = new Map(published.map(({ target, key, type }) => [`${target} ${key}`, `${target} ${type}`]));
+      assert.deepEqual([...copies.values()].toSorted(), [
+        'billing charge.refunded',
+        'billing invoice.paid',
+        'invoices invoice.paid',
+      ]);
+    },
+  });
+});
+
+test('a failing queue is retried, and the bus gets the event only once', async (t) => {
+  const receiver = await testReceiver({ sources, targets });
+  t.after(() => receiver.close());
+  receiver.failTarget('invoices', 2);
+
+  await receiver.send('stripe', paid);
+  await receiver.drain();
+
+  assert.deepEqual(
+    receiver.published.map(({ target }) => target),
+    ['billing', 'invoices'],
+  );
+});
