@@ -9,6 +9,7 @@ import { runConsole } from '../console/console-process.ts';
 import { seedModules } from '../package/seed-modules.ts';
 import { type DeployTarget, openTarget } from './deploy-target.ts';
 import { deployedApp } from './deployed-app.ts';
+import { addPublishing, publishEvents, runReader } from './publishing.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const signingSecret = `whsec_${randomBytes(24).toString('base64')}`;
@@ -131,6 +132,7 @@ describe('a project made by init', () => {
     execFileSync('npx', ['--yes', `--package=${tarball}`, 'oncehook', 'init', 'webhooks'], { cwd: folder, env });
     seedModules(project);
     execFileSync('npm', ['install', '--prefer-offline'], { cwd: project, env });
+    addPublishing(project);
     await app.deploy();
     await app.setSecret('stripe');
   });
@@ -144,7 +146,46 @@ describe('a project made by init', () => {
   });
 
   it('passes the self-test with the packed CLI', async () => {
-    expect(await app.succeed('npx oncehook doctor --deep --stack Webhooks')).toContain('deleted 5 synthetic events');
+    const report = await app.succeed('npx oncehook doctor --deep --stack Webhooks');
+
+    expect(report).toContain('deleted 5 synthetic events');
+    expect(report).toMatch(/^ok +target orders: the bus .*\nok +target ledger: the queue /m);
+  });
+
+  describe('with 100 events that are each delivered three times', () => {
+    let published: Awaited<ReturnType<typeof publishEvents>>;
+    beforeAll(async () => {
+      published = await publishEvents(app, signingSecret);
+    });
+
+    it('publishes each under one key, through a rule to a queue and directly to a FIFO queue', () => {
+      const { sent, routed, direct } = published;
+      const throughRule = new Set(routed.map(({ resources, detail }) => `${detail.id} ${resources[0]}`));
+      const directly = new Set(
+        direct.map(
+          ({ body, messageAttributes }) => `${JSON.parse(body).id} oncehook:${messageAttributes.id.stringValue}`,
+        ),
+      );
+      const [ids, keys] = [0, 1].map((column) => [...directly].map((copy) => copy.split(' ')[column]));
+
+      expect(sent).toHaveLength(300);
+      expect(ids?.toSorted()).toEqual([...new Set(sent)].toSorted());
+      expect(new Set(keys).size).toBe(100);
+      expect(throughRule).toEqual(directly);
+    });
+
+    it("has each applied once by the manual's reader, despite duplicates, concurrency and failures", async ({
+      skip,
+    }) => {
+      skip(!place.isEphemeral);
+
+      expect(await runReader(app, published)).toEqual({
+        withoutTable: { error: 'ResourceNotFoundException', total: 0 },
+        withInvalidMessage: { error: 'KeyError', total: 5 },
+        withCancelledWrite: { error: 'TransactionCanceledException', total: 5 },
+        concurrently: { error: null, total: 100 },
+      });
+    });
   });
 
   it('parks events, and redrives them from the CLI and the console after a fix', async () => {

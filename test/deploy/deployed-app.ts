@@ -10,7 +10,7 @@ import type { DeployTarget } from './deploy-target.ts';
 const POLLING = { interval: 500, timeout: 60_000 };
 
 /** The outputs with the policies for operators. */
-const POLICIES = ['OperatorPolicyArn', 'HistoryPayloadPolicyArn', 'SelfTestPolicyArn'];
+const POLICIES = ['OperatorPolicyArn', 'HistoryPayloadPolicyArn', 'SelfTestPolicyArn', 'TargetsPolicyArn'];
 
 /**
  * Deploys and operates the CDK app in `folder`, using the commands from the documentation. On the emulator, the CLI has
@@ -49,13 +49,16 @@ export function deployedApp(place: DeployTarget, folder: string, stack: string, 
     return { ...place.environment, ...JSON.parse(await python('add-user.py', arns.join(' '))) };
   }
 
-  const python = (script: string, args: string | undefined): Promise<string> =>
-    succeed(`${join(inject('pythonPrograms'), 'python')} ${join(import.meta.dirname, script)} ${args}`);
+  const python = (script: string, args: string | undefined, input?: string): Promise<string> =>
+    succeed(`${join(inject('pythonPrograms'), 'python')} ${join(import.meta.dirname, script)} ${args}`.trim(), input);
 
   return {
     run,
     succeed,
     addUser,
+    python,
+    /** The value of the output whose ID ends in `name`. */
+    output: (name: string) => Object.entries(outputs).find(([id]) => id.endsWith(name))?.[1],
     /** The environment in which the CLI runs. */
     operator: (): NodeJS.ProcessEnv => operator,
     async deploy(): Promise<void> {

@@ -7,7 +7,7 @@ import json
 
 from ministack.app import app  # noqa: F401
 from ministack.core import iam_actions
-from ministack.services import dynamodb, secretsmanager
+from ministack.services import dynamodb, eventbridge, secretsmanager
 from ministack.services.cloudformation import provisioners
 
 
@@ -120,3 +120,30 @@ def context_with_keys(body):
 
 
 iam_actions.dynamodb_service_context = context_with_keys
+
+describe_event_bus = eventbridge._describe_event_bus
+
+
+def describe_by_name_or_arn(request):
+    """`Name` is the name or the ARN of the bus.
+
+    https://docs.aws.amazon.com/eventbridge/latest/APIReference/API_DescribeEventBus.html
+    """
+    return describe_event_bus({"Name": request.get("Name", "default").split(":event-bus/")[-1]})
+
+
+eventbridge._describe_event_bus = describe_by_name_or_arn
+
+buses_of_entries = iam_actions.eventbridge_resource_arns
+
+
+def buses_of_request(body, *location):
+    """`DescribeEventBus` is authorized on the bus, not on a rule of that name.
+
+    https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoneventbridge.html
+    """
+    name = json.loads(body or b"{}").get("Name", "")
+    return [name] if ":event-bus/" in name else buses_of_entries(body, *location)
+
+
+iam_actions.eventbridge_resource_arns = buses_of_request

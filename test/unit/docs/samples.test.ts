@@ -16,6 +16,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/guides/frameworks.md js': 'test/postgres/prisma/nest.test.ts',
   'docs/guides/postgres.md js': 'test/postgres/support/guide.ts',
   'docs/guides/postgres.md sql': 'test/postgres/support/guide.ts',
+  'docs/guides/publish.md python': 'test/deploy/publishing.ts',
   'docs/guides/route-checklist.md diff': 'test/postgres/ambient/checklist.test.ts',
   'docs/guides/terraform-and-sam.md hcl': 'test/deploy/terraform/sample.test.ts',
   'docs/guides/terraform-and-sam.md yaml': 'test/deploy/package.test.ts',
