@@ -340,9 +340,9 @@ describe('the operator commands', () => {
         // `doctor` reads inbox rows only when some events have failed, so this permission is tested with `reconcile`
         // instead.
         if (args[0] === 'doctor' && grant.action === 'dynamodb:BatchGetItem') continue;
-        // `doctor` also succeeds without GetItem, which it uses to read the note that `pause` stores in the sequences
-        // table.
-        if (args[0] === 'doctor' && grant.action === 'dynamodb:GetItem') continue;
+        // These also succeed without GetItem on the sequences table, where `doctor` reads the note of `pause`, and
+        // `stats` the names of repairs.
+        if ((args[0] === 'doctor' || args[0] === 'stats') && grant.action === 'dynamodb:GetItem') continue;
         const known = [...neededBy.keys()].some(
           (each) => each.action === grant.action && each.resource === grant.resource,
         );
