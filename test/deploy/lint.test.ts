@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { Template } from 'aws-cdk-lib/assertions';
 import { afterAll, expect, inject, it } from 'vitest';
 import { aStack, DELIVERING, EVERYTHING, RECONCILING } from '../stack/a-stack.ts';
+import { sampleOf } from './packaged-project.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'oncehook-lint-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -24,14 +25,16 @@ const STAGES = {
   everything: EVERYTHING,
 };
 
-it('the templates pass cfn-lint in three Regions', async () => {
+it("the templates and the manual's SAM sample pass cfn-lint in three Regions", async () => {
   const files = Object.entries(STAGES).map(([name, options]) => {
     const file = join(folder, `${name}.json`);
     writeFileSync(file, JSON.stringify(Template.fromStack(aStack(options).stack).toJSON()));
     return file;
   });
+  const sam = join(folder, 'sam.yaml');
+  writeFileSync(sam, sampleOf('yaml'));
 
-  expect(await lint(files)).toEqual([]);
+  expect(await lint([...files, sam])).toEqual([]);
 });
 
 it('cfn-lint reports an invalid property', async () => {

@@ -1,6 +1,4 @@
-/** Deploys packages with plain CloudFormation calls, and checks the SAM sample of docs/guides/terraform-and-sam.md. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Deploys packages with plain CloudFormation calls, also nested in the SAM sample of docs/guides/terraform-and-sam.md. */
 import {
   CreateStackCommand,
   DescribeStacksCommand,
@@ -8,10 +6,9 @@ import {
   UpdateStackCommand,
 } from '@aws-sdk/client-cloudformation';
 import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
-import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { aFolder } from '../stack/a-folder.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type DeployTarget, startEmulator } from './deploy-target.ts';
-import { BUCKET, type BuiltPackage, buildPackage, openAccount, sampleOf, succeed } from './packaged-project.ts';
+import { BUCKET, type BuiltPackage, buildPackage, openAccount, sampleOf } from './packaged-project.ts';
 
 let place: DeployTarget;
 let account: Awaited<ReturnType<typeof openAccount>>;
@@ -96,14 +93,4 @@ it("nests a package in the SAM sample, whose output selects it for the operator'
   expect(await account.oncehook(`inbox show stripe evt_nested --json --stack ${WebhooksStack}`)).toContain(
     '"status":"processed"',
   );
-});
-
-it('the SAM sample and a packaged template pass cfn-lint', async () => {
-  const folder = aFolder();
-  writeFileSync(join(folder, 'sam.yaml'), sampleOf('yaml'));
-  writeFileSync(join(folder, 'package.json'), first.files[first.manifest.template] ?? '');
-  // Ignore W3005: CDK adds a redundant DependsOn for a role that is already referenced.
-  const lint = `${join(inject('pythonPrograms'), 'cfn-lint')} --ignore-checks W3005 --template sam.yaml package.json`;
-
-  expect(await succeed(lint, folder, {})).toBe('');
 });
