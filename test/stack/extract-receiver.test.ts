@@ -151,6 +151,18 @@ it('a receiver in a nested stack is extracted with the resources that it referen
   expect(receiver.tables).toEqual({ orders: { Ref: spec.tables[0]?.logicalId } });
 });
 
+it('a function may use a table whose name is a parameter', async () => {
+  const app = anApp();
+  const { shop, api } = addShop(app);
+  const orders = TableV2.fromTableName(shop, 'Named', new CfnParameter(shop, 'OrdersTable').valueAsString);
+  new AReceiver(shop, 'Others', { api, orders });
+
+  const { spec } = await take(app, 'Shop/Others');
+
+  const name = spec.functions[0]?.environment['ONCEHOOK_TABLE_orders'];
+  expect(JSON.stringify(spec.roles)).toContain(`"arn:aws:dynamodb:${LOCAL_REGION}:${LOCAL_ACCOUNT_ID}:table/${name}"`);
+});
+
 it("a table imported by name gets the local emulator's account and Region", async () => {
   const app = anApp();
   const { shop, api } = addShop(app, { env: { account: '123456789012', region: 'eu-central-1' } });

@@ -20,6 +20,12 @@ export type Placeholder = (name: string, problem: string) => string;
 /** Returns a placeholder that is valid in a resource name. */
 export const placeholderValue = (name: string): string => `unknown-${name}`;
 
+/** Returns a placeholder for a policy, where a reference usually stands for a whole ARN. */
+export const placeholderArn = (name: string): string => `arn:aws:unknown:::${name}`;
+
+/** Inside an ARN, a reference stands for a name, such as a table's. It must match the name that the function is given. */
+const asName = (part: string): string => part.replace(placeholderArn(''), placeholderValue(''));
+
 /**
  * Creates a resolver for a template.
  *
@@ -92,7 +98,8 @@ export function createResolver(template: Template, location: StackLocation, plac
       }
       case 'Fn::Join': {
         const [separator, parts] = pair(argument, name, where);
-        return list(resolve(parts, where), name, where).map(String).join(String(separator));
+        const [first = '', ...rest] = list(resolve(parts, where), name, where).map(String);
+        return [first, ...(first.startsWith('arn:') ? rest.map(asName) : rest)].join(String(separator));
       }
       case 'Fn::Split': {
         const [separator, source] = pair(argument, name, where);

@@ -10,7 +10,7 @@ import { readMappingSpecs } from './mapping-specs.ts';
 import { type Output, readOutputs } from './outputs.ts';
 import type { StackLocation } from './physical-names.ts';
 import { type QueueSpec, readQueueSpecs } from './queue-specs.ts';
-import { createResolver, placeholderValue } from './resolver.ts';
+import { createResolver, placeholderArn, placeholderValue } from './resolver.ts';
 import { readFunctionRoles } from './role-specs.ts';
 import { readScheduleSpecs } from './schedule-specs.ts';
 import { readSecretSpecs, type SecretSpec } from './secret-specs.ts';
@@ -49,7 +49,7 @@ export function readStackSpec(template: Template, location: StackLocation): Stac
     warn(`${problem}: using the placeholder ${value}`);
     return value;
   });
-  const forPolicies = createResolver(template, location, (name) => `arn:aws:unknown:::${name}`);
+  const forPolicies = createResolver(template, location, placeholderArn);
   const functions = readFunctionSpecs(template, forValues, location);
   const tables = readTableSpecs(template, resolver, location);
   const queues = readQueueSpecs(template, resolver);
