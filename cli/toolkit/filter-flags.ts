@@ -16,8 +16,8 @@ const NAMES: ReadonlySet<string> = new Set(['source', 'status', 'state', 'becaus
  * combined: two tags could mean either or both, and erasure cannot be undone.
  */
 export function guardFilterFlags(command: Command): void {
-  // The options of `send` describe a request, so none of them is a filter.
-  if (command.name() === 'send') return;
+  // The options of `send` and `package` describe what to build, so none of them is a filter.
+  if (['send', 'package'].includes(command.name())) return;
   for (const option of command.options) {
     const name = option.attributeName();
     if (!option.required || SETTINGS.has(name)) continue;

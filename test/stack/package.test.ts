@@ -225,11 +225,11 @@ describe('the choice of a stack', () => {
   });
 
   it.each(['Live/Shop', 'Live-Shop'])('accepts %s, and prints the stack with its context', async (name) => {
-    const { printed } = await pack(twoStages(), [name, '-c', 'stage=live']);
+    const { printed } = await pack(twoStages(), [name, '-c', 'stage=live', '-c', 'filter=a=b']);
 
     expect(printed.slice(0, 4)).toEqual([
       'Stack       Live-Shop',
-      'Context     stage="live"',
+      'Context     stage="live" filter="a=b"',
       'Account     111122223333',
       'Region      eu-central-1',
     ]);
