@@ -40,6 +40,8 @@ export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     ],
     type: [[{ json: [ITEM, 'eventCode'] }]],
     eventTime: { from: { json: [ITEM, 'eventDate'] }, unit: 'iso8601' },
+    // It would authenticate any change to the unsigned fields, including the event's date.
+    secretFields: [[ITEM, 'additionalData', 'hmacSignature']],
     deadlineSeconds: 10,
     tags: [
       [ITEM, 'pspReference'],

@@ -29,8 +29,8 @@ export function mailgun(options: NoOptions = {}): ProviderPreset & KnownTypes<Ma
     id: [{ json: ['signature', 'token'] }],
     type: [[{ json: ['event-data', 'event'] }]],
     eventTime: { from: { json: ['event-data', 'timestamp'] }, unit: 's' },
-    // The signature does not cover the event, so it would authenticate any other.
-    secretFields: [['signature', 'signature']],
+    // A subaccount's event is also signed with the key of its parent account.
+    secretFields: [['signature', 'parent-signature']],
     retryHorizonHours: 8,
     redelivers: true,
   });

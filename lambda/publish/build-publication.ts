@@ -10,9 +10,9 @@ import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { Publication } from '../core/publication.ts';
 import { originalSource } from '../core/repair.ts';
 import { plainBodyOf } from '../forward/build-request.ts';
-import { isRecord } from '../providers/engine/body-path.ts';
 import { looksLikeJson } from '../providers/engine/form.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
+import { withoutSecrets } from './without-secrets.ts';
 
 /**
  * Options of `publish`. For an outbox message, the `event` of both functions has the topic as its `type`, the payload as its
@@ -38,7 +38,7 @@ export interface PublishOptions<Body = unknown> {
 
 /** The preset of a published event, or the name of a published message. */
 export type Origin =
-  | { readonly provider: Pick<AnyPreset, 'body' | 'secretFields'>; readonly message?: undefined }
+  | { readonly provider: AnyPreset; readonly message?: undefined }
   | { readonly provider?: undefined; readonly message: MessageName };
 
 /**
@@ -51,8 +51,7 @@ export async function buildPublication(
   { provider, message }: Origin,
   options: PublishOptions<never>,
 ): Promise<Publication> {
-  const withoutSecrets = <Body>(body: Body): Body => (provider?.secretFields ?? []).reduce(without, body);
-  const event = { ...given, ...(message && emitterOf(message)), body: withoutSecrets(given.body) };
+  const event = { ...given, ...(message && emitterOf(message)), body: withoutSecrets(given.body, provider) };
   // The raw body still has the secrets, so `body: (event) => event` must not include it.
   Object.defineProperty(event, 'rawBody', { enumerable: false });
   const key = message === undefined ? idempotencyKeyOf(claim.event.key, claim.generation) : sha256Hex(message.id);
@@ -64,7 +63,7 @@ export async function buildPublication(
     eventId: event.id,
     body:
       body === undefined
-        ? await payloadOf(claim.event, withoutSecrets(claim.event.body), provider?.body)
+        ? await payloadOf(claim.event, withoutSecrets(claim.event.body, provider), provider?.body)
         : toJson(await body(event), 'publish(): the result of the body option'),
     group: () => (group === undefined ? (message?.group ?? key) : requireGroup(group(event))),
   };
@@ -73,15 +72,6 @@ export async function buildPublication(
 function emitterOf({ id }: MessageName): Pick<WebhookEvent, 'source' | 'id'> {
   const source = sourceOfMessage(id);
   return { source: originalSource(source), id: eventOfMessage(id).slice(source.length + 1) };
-}
-
-/** Copies a value without the field at a path. Returns the value itself if it has no such field. */
-function without<Value>(value: Value, [name = '', ...rest]: readonly string[]): Value {
-  if (!isRecord(value) || !Object.hasOwn(value, name)) return value;
-  const copy = { ...value };
-  if (rest.length === 0) return Reflect.deleteProperty(copy, name) ? copy : value;
-  const inner = without(value[name], rest);
-  return inner === value[name] ? value : { ...copy, [name]: inner };
 }
 
 /** The provider's own text if it is the JSON of exactly `body`. Otherwise `body` is serialized. */

@@ -128,7 +128,10 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
    * events by position, so a later version may only append.
    */
   readonly split?: (entries: readonly unknown[]) => readonly unknown[];
-  /** Paths of the fields that hold a credential, in the body or a batch's entry. `publish` removes them; handlers see them. */
+  /**
+   * Paths of the fields that hold a credential, in the body or a batch's entry. `*` is every member of an array or object.
+   * `publish` removes them, and also the scheme's `field`. Handlers see them.
+   */
   readonly secretFields?: readonly (readonly string[])[];
   /** Lower-case names of the headers that handlers see and queues keep. Never list one that authenticates. */
   readonly headers: readonly string[];

@@ -3,11 +3,13 @@ import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import {
   type AnyPreset,
+  adyen,
   asyncScheme,
   awsSns,
   definePreset,
   github,
   hmac,
+  hmacScheme,
   mailgun,
   microsoftGraph,
   publish,
@@ -139,6 +141,9 @@ describe('the body option', () => {
 describe('a secret in the body', () => {
   const SECRET = 'do-not-publish';
   const GRAPH = { value: [{ id: 'n1', changeType: 'created', clientState: SECRET }] };
+  const adyenItem = (additionalData: object) => ({
+    NotificationRequestItem: { eventCode: 'CAPTURE', pspReference: 'p1', additionalData },
+  });
 
   it.each<[string, AnyPreset, object | string, object]>([
     ['Microsoft Graph', microsoftGraph(), GRAPH, { id: 'n1', changeType: 'created' }],
@@ -157,7 +162,7 @@ describe('a secret in the body', () => {
     [
       'Mailgun',
       mailgun(),
-      { signature: { token: 't1', signature: SECRET }, 'event-data': { event: 'opened' } },
+      { signature: { token: 't1', signature: SECRET, 'parent-signature': SECRET }, 'event-data': { event: 'opened' } },
       { signature: { token: 't1' }, 'event-data': { event: 'opened' } },
     ],
     [
@@ -171,6 +176,26 @@ describe('a secret in the body', () => {
       awsSns(),
       { Type: 'Notification', MessageId: 'm1', UnsubscribeURL: SECRET, SubscribeURL: SECRET, Token: SECRET },
       { Type: 'Notification', MessageId: 'm1' },
+    ],
+    ['Adyen', adyen(), { notificationItems: [adyenItem({ hmacSignature: SECRET })] }, adyenItem({})],
+    [
+      'a custom preset whose signature is in the body',
+      { ...withFormat('json'), scheme: hmacScheme({ field: ['sign'], signed: [{ json: ['nonce'] }] }) },
+      { nonce: 'n1', sign: SECRET },
+      { nonce: 'n1' },
+    ],
+    [
+      'a custom preset with paths through arrays',
+      {
+        ...withFormat('json'),
+        secretFields: [
+          ['items', '*', 'token'],
+          ['keys', '1'],
+          ['users', '0', 'pin'],
+        ],
+      },
+      { items: [{ id: 1, token: SECRET }, { token: SECRET }, 2], keys: [1, SECRET, 3], users: [{ pin: SECRET }] },
+      { items: [{ id: 1 }, {}, 2], keys: [1, null, 3], users: [{}] },
     ],
   ])('of %s is removed', async (_, provider, body, expected) => {
     expect(await arrived(provider, body)).toEqual(inBoth(JSON.stringify(expected)));
