@@ -21,4 +21,5 @@ export const connectTargets = (sqs: Pick<SQSClient, 'send'>, requestTimeoutMs = 
         typeof ONCEHOOK_OMIT_BUS === 'boolean'
           ? undefined
           : createBuses(new EventBridgeClient(clientLimits(requestTimeoutMs)), systemClock),
+        systemClock,
       );

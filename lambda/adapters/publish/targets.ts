@@ -1,7 +1,10 @@
 import { SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import { MAX_MESSAGE_BYTES } from '../../contract.ts';
+import { createCircuitBreaker } from '../../core/circuit-breaker.ts';
+import type { Clock } from '../../core/ports.ts';
 import type { Publication, PublishResult, Targets } from '../../core/publication.ts';
 import { fairGroupOf } from '../../core/queue/fair-group.ts';
+import { between, seconds } from '../../core/time.ts';
 import type { TargetsConfig } from '../../environment.ts';
 import { toMessageBody } from '../sqs/message-body.ts';
 import { sizeOf, textAttributes } from '../sqs/send-batch.ts';
@@ -10,15 +13,38 @@ import { failureOf, tooLarge } from './send-failure.ts';
 
 type Sqs = Pick<SQSClient, 'send'>;
 
+const UNKNOWN: PublishResult = { kind: 'failed', reason: "it is not in the construct's targets prop" };
+
+/** A failure that takes this long is a timeout. The shortest is two attempts to connect, of 700 ms each. */
+const SLOW_FAILURE = /* @__PURE__ */ seconds(1);
+
+/** How long a target is skipped after a timeout, so that each event of a batch does not wait for its own. */
+const SKIP = /* @__PURE__ */ seconds(10);
+
 /** @param buses Absent if no target is a bus. */
-export function createTargets(config: TargetsConfig, sqs: Sqs, buses: Buses | undefined): Targets {
-  const targets = new Map(Object.entries(config));
+export function createTargets(
+  config: TargetsConfig,
+  sqs: Sqs,
+  buses: Buses | undefined,
+  clock: Pick<Clock, 'now'>,
+): Targets {
+  const targets = new Map(
+    Object.entries(config).map(([name, target]) => [name, { ...target, breaker: createCircuitBreaker<string>(SKIP) }]),
+  );
   return {
     async send(name, publication, signal) {
       const target = targets.get(name);
-      if (target !== undefined && 'queue' in target) return sendToQueue(sqs, target.queue, publication, signal);
-      if (target !== undefined && buses !== undefined) return buses.send(target.bus, publication, signal);
-      return { kind: 'failed', reason: "it is not in the construct's targets prop" };
+      if (target === undefined) return UNKNOWN;
+      const startedAt = clock.now();
+      const skip = target.breaker.check(startedAt);
+      if (skip !== undefined)
+        return { kind: 'failed', reason: `not sent, because a recent request timed out (${skip.cause})` };
+      const result = await ('queue' in target
+        ? sendToQueue(sqs, target.queue, publication, signal)
+        : (buses?.send(target.bus, publication, signal) ?? UNKNOWN));
+      const isRetried = result.kind === 'failed' || result.kind === 'unanswered';
+      if (isRetried && between(startedAt, clock.now()) >= SLOW_FAILURE) target.breaker.trip(clock.now(), result.reason);
+      return result;
     },
     async checkBus(name) {
       const target = targets.get(name);

@@ -59,6 +59,7 @@ export function createTestTargets(kinds: TestReceiverOptions['targets'] = {}, cl
       Object.fromEntries(config),
       { send: sendToQueue as never },
       createBuses({ send: sendToBus as never }, clock),
+      clock,
     ),
     published,
     fail: (target, times) => void failures.set(target, times),

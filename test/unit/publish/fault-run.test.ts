@@ -54,6 +54,7 @@ it(`300 events reach every target under one key each, despite crashes, failed en
     { orders: { bus: 'orders' }, audit: { queue: 'audit' }, ledger: { queue: 'ledger.fifo' } },
     { send: sendMessage as never },
     createBuses({ send: putEvents as never }, clock),
+    clock,
   );
 
   const emit: Handler = async ({ id, type }, work) => {

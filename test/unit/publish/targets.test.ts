@@ -14,8 +14,8 @@ const KEY = 'a'.repeat(64);
 const MIB = 1024 * 1024;
 const EVENT: Publication = { key: KEY, source: 'shop', type: 'paid', eventId: 'e1', body: '{}', group: () => 'g1' };
 
-/** A response: its status and body, or `reset` for none. */
-type Reply = readonly [number, object] | 'reset';
+/** A response: its status and body, or `reset` for none. `hang` is a reset after a timeout's length. */
+type Reply = readonly [number, object] | 'reset' | 'hang';
 
 async function someTargets() {
   const replies: Record<string, Reply | undefined> = {};
@@ -30,7 +30,8 @@ async function someTargets() {
       200,
       { FailedEntryCount: 0, Entries: [{ EventId: 'b1' }], MessageId: 'q1', MD5OfMessageBody },
     ];
-    if (reply === 'reset') response.destroy();
+    if (reply === 'hang') clock.advance(1400);
+    if (typeof reply === 'string') response.destroy();
     else response.writeHead(reply[0]).end(JSON.stringify(reply[1]));
   });
   onTestFinished(close);
@@ -45,6 +46,7 @@ async function someTargets() {
     { bus: { bus: BUS }, queue: { queue: `${url}/audit` }, fifo: { queue: `${url}/ledger.fifo` } },
     new SQSClient(options),
     createBuses(new EventBridgeClient(options), clock),
+    clock,
   );
   return {
     url,
@@ -209,4 +211,34 @@ it('a target that the function does not know fails without a request', async () 
   const { send, calls } = await someTargets();
 
   expect([(await send('constructor')).kind, calls]).toEqual(['failed', []]);
+});
+
+it.each([
+  ['bus', 'DescribeEventBus', 'queue'],
+  ['bus', 'PutEvents', 'queue'],
+  ['queue', 'SendMessage', 'bus'],
+])('a %s that hangs in %s is skipped for ten seconds, but the %s is not', async (target, operation, other) => {
+  const { send, replies, clock } = await someTargets();
+  replies[operation] = 'hang';
+  await send(target);
+  replies[operation] = undefined;
+
+  clock.advance(9999);
+  const during = [await send(target), await send(other)];
+  clock.advance(1);
+
+  expect([...during, await send(target)]).toMatchObject([
+    { kind: 'failed', reason: expect.stringMatching(/^not sent, because a recent request timed out \(.+\)$/) },
+    { kind: 'accepted' },
+    { kind: 'accepted' },
+  ]);
+});
+
+it('a target that fails at once is not skipped', async () => {
+  const { send, replies } = await someTargets();
+  replies['SendMessage'] = 'reset';
+  await send('queue');
+  replies['SendMessage'] = undefined;
+
+  expect(await send('queue')).toMatchObject({ kind: 'accepted' });
 });
