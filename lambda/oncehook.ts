@@ -24,7 +24,7 @@ export {
   type TopicHandlers,
 } from './authoring/once-consumer.ts';
 export { type Tables, tables } from './authoring/tables.ts';
-export type { HandlerWarning } from './core/event-warning.ts';
+export type { HandlerWarning, IgnorableWarning } from './core/event-warning.ts';
 export type {
   EventRule,
   Handler,

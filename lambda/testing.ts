@@ -13,7 +13,7 @@ import {
   type Item,
 } from './core/encoding/attribute-value.ts';
 import { parseJson, stringifyJson } from './core/encoding/json.ts';
-import type { HandlerWarning } from './core/event-warning.ts';
+import { type HandlerWarning, isStrictWarning } from './core/event-warning.ts';
 import type {
   EventRule,
   Handler,
@@ -88,7 +88,10 @@ export interface Attempt {
   readonly order: EventOrder | undefined;
   /** The name passed to `work.alsoOnce`. */
   readonly alsoOnce: string | undefined;
-  /** The warnings that a committed event would have. Absent if there are none, and not enumerable, so `toEqual` skips it. */
+  /**
+   * The warnings that a committed event would have, except `failed-call`, which is only printed. Absent if there are none,
+   * and not enumerable, so `toEqual` skips it.
+   */
   readonly warnings?: readonly HandlerWarning[];
 }
 
@@ -141,7 +144,8 @@ export async function attempt<Body>(
   // A rule can be an instance of a class, whose methods a copy would lack.
   const reviewed = { handle: rule.handle.bind(rule), around: rule.around, strict, ignoreWarnings };
   const handled = input.kind === 'input' ? await handle(reviewed, input.event, unit) : input;
-  const warnings = handled.kind === 'done' ? reportMistakes(PRINT, claim.event, handled.mistakes) : [];
+  const warnings =
+    handled.kind === 'done' ? reportMistakes(PRINT, claim.event, handled.mistakes).filter(isStrictWarning) : [];
   const attempted: Attempt = {
     outcome: handled.kind === 'done' ? 'committed' : handled.kind,
     error: handled.kind === 'done' ? undefined : handled.error,

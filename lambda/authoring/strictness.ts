@@ -1,4 +1,4 @@
-import { HANDLER_WARNINGS, type HandlerWarning, isHandlerWarning } from '../core/event-warning.ts';
+import { HANDLER_WARNINGS, type IgnorableWarning, isHandlerWarning } from '../core/event-warning.ts';
 import { anyThat, choiceOf, optional } from '../core/options.ts';
 
 /** The rules for `strict` and `ignoreWarnings`, which sources and consumers share. */
@@ -7,7 +7,7 @@ export const STRICTNESS = {
   ignoreWarnings: optional(
     anyThat(
       `a list of ${HANDLER_WARNINGS.join(', ')}`,
-      (given): given is readonly HandlerWarning[] => Array.isArray(given) && given.every(isHandlerWarning),
+      (given): given is readonly IgnorableWarning[] => Array.isArray(given) && given.every(isHandlerWarning),
     ),
   ),
 };

@@ -45,10 +45,10 @@ const ADVICE = {
 export type EventWarning = keyof typeof ADVICE;
 
 /** The warnings that `strict` turns into failures. The list must never grow: that would fail events that now commit. */
-export const STRICT_WARNINGS: readonly HandlerWarning[] = ['error-result', 'rejected-work', 'unawaited-read'];
+const STRICT_WARNINGS: readonly HandlerWarning[] = ['error-result', 'rejected-work', 'unawaited-read'];
 
 /** The warnings that `ignoreWarnings` accepts. */
-export const HANDLER_WARNINGS: readonly HandlerWarning[] = [
+export const HANDLER_WARNINGS: readonly IgnorableWarning[] = [
   'error-result',
   'rejected-work',
   'unawaited-read',
@@ -56,9 +56,16 @@ export const HANDLER_WARNINGS: readonly HandlerWarning[] = [
 ];
 
 /** A sign that a handler or consumer returned without finishing its work. */
-export type HandlerWarning = 'error-result' | 'rejected-work' | 'unawaited-read' | 'failed-call';
+export type HandlerWarning = 'error-result' | 'rejected-work' | 'unawaited-read';
 
-export const isHandlerWarning = (word: unknown): word is HandlerWarning =>
+// `HandlerWarning` must not grow, because programs switch over it.
+/** A warning that `ignoreWarnings` accepts. Later releases may add more. */
+export type IgnorableWarning = HandlerWarning | 'failed-call';
+
+/** Whether `strict` turns a warning into a failure. */
+export const isStrictWarning = (word: string): word is HandlerWarning => STRICT_WARNINGS.some((each) => each === word);
+
+export const isHandlerWarning = (word: unknown): word is IgnorableWarning =>
   HANDLER_WARNINGS.some((each) => each === word);
 
 /**

@@ -1,4 +1,4 @@
-import type { HandlerWarning } from '../event-warning.ts';
+import type { IgnorableWarning } from '../event-warning.ts';
 import type { DurationMs } from '../time.ts';
 import type { RateLimit, RuleLimit } from './rate-limit.ts';
 import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
@@ -250,7 +250,7 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   /** The receiver's `strict` option. */
   readonly strict?: boolean | undefined;
   /** The receiver's `ignoreWarnings` option. */
-  readonly ignoreWarnings?: readonly HandlerWarning[] | undefined;
+  readonly ignoreWarnings?: readonly IgnorableWarning[] | undefined;
   /** The names of the source's repairs, which a replay must not overlap. */
   readonly repairNames?: readonly string[];
   /** The receiver's `around` hook. */

@@ -1,4 +1,4 @@
-import type { HandlerWarning } from '../event-warning.ts';
+import type { IgnorableWarning } from '../event-warning.ts';
 import type { WebhookEvent } from './handler.ts';
 
 /** Identifies the event that an outcome belongs to. */
@@ -67,7 +67,7 @@ export interface Strictness {
    *
    * @default []
    */
-  readonly ignoreWarnings?: readonly HandlerWarning[] | undefined;
+  readonly ignoreWarnings?: readonly IgnorableWarning[] | undefined;
 }
 
 /** The second argument of `defineSources`, which applies to the handlers of every source. */

@@ -1,6 +1,6 @@
 /** Decides what happens to a handler run that returned, but may have done only part of its work. */
 import type { InboundEvent } from '../../core/event.ts';
-import { type HandlerWarning, STRICT_WARNINGS } from '../../core/event-warning.ts';
+import { type IgnorableWarning, isStrictWarning } from '../../core/event-warning.ts';
 import { describeFailure, isError, type MapStack } from '../../core/failure.ts';
 import type { Strictness } from '../../core/handler/hooks.ts';
 import type { Telemetry } from '../../core/ports.ts';
@@ -29,7 +29,7 @@ export function reviewRun(
     ...(error === undefined ? [] : [{ warning: 'error-result' as const, error }]),
   ];
   const mistakes = all.filter(({ warning }) => !ignoreWarnings.includes(warning));
-  const fatal = mistakes.find(({ warning }) => strict === true && STRICT_WARNINGS.includes(warning));
+  const fatal = mistakes.find(({ warning }) => strict === true && isStrictWarning(warning));
   if (fatal !== undefined) throw fatal.error;
   return mistakes;
 }
@@ -43,7 +43,7 @@ function errorIn(result: unknown): Error | undefined {
   return Object.assign(new Error(`the handler returned statusCode ${status}`), { name: 'ErrorResult' });
 }
 
-const MESSAGES: Readonly<Record<HandlerWarning, string>> = {
+const MESSAGES: Readonly<Record<IgnorableWarning, string>> = {
   'error-result': 'the handler returned a failure instead of throwing it',
   'rejected-work': 'the handler returned although a work call was rejected',
   'unawaited-read': 'the handler returned before a read had finished',
@@ -55,7 +55,7 @@ export const reportMistakes = (
   deps: ReportDeps,
   event: EventName,
   mistakes: readonly Mistake[],
-): readonly HandlerWarning[] =>
+): readonly IgnorableWarning[] =>
   mistakes.map(({ warning, error }) => {
     deps.telemetry.warn(MESSAGES[warning], { ...fieldsOf(deps, event, error), warning });
     return warning;

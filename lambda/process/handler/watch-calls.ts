@@ -1,13 +1,13 @@
 /** Observes a handler's calls on `work`, to find those whose work is missing from the commit. */
 import { isOncehookError } from '../../core/errors.ts';
-import type { HandlerWarning } from '../../core/event-warning.ts';
+import type { IgnorableWarning } from '../../core/event-warning.ts';
 import { abandon } from './abandon.ts';
 import { failedFieldOf } from './failed-call.ts';
 import { invalidWork } from './writes.ts';
 
 /** A sign that a handler returned without finishing its event. */
 export interface Mistake {
-  readonly warning: HandlerWarning;
+  readonly warning: IgnorableWarning;
   /** The error that is logged, or that fails the attempt under `strict`. */
   readonly error: unknown;
 }

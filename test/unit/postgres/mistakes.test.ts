@@ -67,6 +67,15 @@ describe.each<[string, Handler, string]>([
   });
 });
 
+it('a strict SQL handler whose step returns a failed AWS call commits with failed-call', async () => {
+  const handler = db.handler({
+    prepare: (_event, work) => work.step('send', async () => ({ $metadata: {}, FailedEntryCount: 1 })),
+    apply: insertThen(async () => {}),
+  });
+
+  expect(await deliver(handler, { strict: true })).toMatchObject({ warnings: ['failed-call'], rows: 1 });
+});
+
 it('a strict SQL consumer that returns an Error is rolled back', async () => {
   const consumer = db.consumer(
     insertThen(async () => new Error('no mail')),

@@ -26,8 +26,13 @@ const calling =
   async (_event, work) =>
     void (await work.step('send', call));
 const warningsAfter = async (call: () => Promise<unknown>) => {
+  const before = printed.length;
   const { outcome, warnings } = await attempt(calling(call), { body: {} });
-  return [outcome, warnings];
+  expect(warnings).toBeUndefined();
+  return [
+    outcome,
+    printed.length === before ? undefined : printed.slice(before).map(([, fields]) => Object(fields).warning),
+  ];
 };
 
 const optionsFor = (endpoint: string) => ({
