@@ -15,7 +15,7 @@ import { bundledPackages } from './bundled-packages.ts';
 import { declarationsOf } from './declarations.ts';
 import { noticesOf } from './notices.ts';
 import { EDGE_MODULE, ENTRY_POINTS, packageManifest } from './package-manifest.ts';
-import { replaceRequired } from './require-matches.ts';
+import { replaceRequired, requireMatches } from './require-matches.ts';
 import { sbomOf } from './sbom.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -36,12 +36,33 @@ const common = {
   legalComments: 'none',
   logLevel: 'warning',
 } satisfies BuildOptions;
+// Outside Lambda, only `secret` needs the AWS SDK. It is most of the library, so it is a minified file of its own, which
+// is loaded on first use. Oncehook's own code stays readable in stack traces.
+const SECRETS_CLIENT = '../lambda/secrets-manager-client.cjs';
+const secretsClient = await build({
+  ...common,
+  entryPoints: { 'lambda/secrets-manager-client': 'lambda/adapters/secrets/secrets-manager-static.ts' },
+  outExtension: { '.js': '.cjs' },
+  format: 'cjs',
+  minify: true,
+  // Test runners print the source line of an error.
+  lineLimit: 200,
+});
 const library = await build({
   ...common,
   entryPoints: Object.values(ENTRY_POINTS),
   outExtension: { '.js': '.cjs' },
   format: 'cjs',
-  external: Object.keys(manifest.peerDependencies),
+  external: [...Object.keys(manifest.peerDependencies), SECRETS_CLIENT],
+  plugins: [
+    requireMatches({
+      name: 'secrets-client',
+      setup: ({ onLoad }) =>
+        onLoad({ filter: /[\\/]secrets[\\/]secrets-manager\.ts$/ }, () => ({
+          contents: `export const loadSecretsManager = () => require('${SECRETS_CLIENT}').loadSecretsManager();`,
+        })),
+    }),
+  ],
   define: { 'import.meta.filename': '__filename', 'import.meta.dirname': '__dirname' },
 });
 const web = await buildConsole();
@@ -73,7 +94,10 @@ for (const [file, text] of files) {
   writeFileSync(join(folder, file), text);
 }
 writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-const bundled = bundledPackages([runtime, library.metafile, program.metafile, web.metafile], root);
+const bundled = bundledPackages(
+  [runtime, secretsClient.metafile, library.metafile, program.metafile, web.metafile],
+  root,
+);
 writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf(bundled));
 writeFileSync(join(folder, 'sbom.cdx.json'), sbomOf(manifest, bundled));
 for (const file of ['LICENSE', 'NOTICE', 'bin/require-node.cjs']) copyFileSync(join(root, file), join(folder, file));
