@@ -24,8 +24,8 @@ it('the previous worker parks a partly published event, and a later redrive send
   });
   await h.deliver('e1');
   h.clock.advance(hours(1));
-  let runs = 0;
-  const paid = async () => void (runs += 1);
+  const runs: string[] = [];
+  const paid = async ({ id }: { id: string }) => void runs.push(id);
   const sources = previous.defineSources({ shop: { provider: previous.hmac(SHOP), on: { paid } } });
   const work = previous.createWorkFunction(CONFIG, { ...partsOf(h), sources, sqs: h.queues.client });
   const inbox = async () => previous.createOperatorInbox({ client: h.stage.client, table: TABLES.inbox });
@@ -39,7 +39,7 @@ it('the previous worker parks a partly published event, and a later redrive send
     openDeployment: async () => ({ ...h.deployment, inbox }),
   });
 
-  expect([runs, h.parked()]).toMatchObject([0, [{ parked: { reason: 'possibly-applied' } }]]);
+  expect([runs, h.parked()]).toMatchObject([[], [{ parked: { reason: 'possibly-applied' } }]]);
   expect(printed.map((line) => JSON.parse(line))).toMatchObject([{ status: 'parked' }]);
 
   down.clear();
