@@ -144,8 +144,9 @@ Each event gets a repair once, even if you interrupt or repeat the command. To f
 the source repair:NAME:SOURCE. The command needs the policy in the stack output HistoryPayloadPolicyArn.
 
 Ctrl-C ends only the queueing. --stop also stops what is queued, but leaves the repairs that were applied. To undo those,
-run another repair with --source repair:OLD:SOURCE. It selects the events to which the repair OLD was applied, and the
-other filters then refer to that repair. With such a source, or with event IDs, you need no release or period.
+run another repair with --source repair:OLD:SOURCE. It selects the events to which the repair OLD was applied.
+--release, --applied-after and --applied-before then refer to that repair, and the other filters to the event.
+With such a source, or with event IDs, you need no release or period.
 ${EXIT_CODES}
 
 Examples:

@@ -27,7 +27,9 @@ interface Opened extends WatchedFilter {
 export async function openCorrection(options: CorrectionOptions, context: Context): Promise<Opened> {
   requirePastPeriod(options, context.clock.now());
   const services = await openHistory(options, context);
-  const watched = watchFilter(services, await filterOf(options, services, context.terminal));
+  const filter = await filterOf(options, services, context.terminal);
+  // Every repair was queued after its event arrived, so with the repair's own time, `--from` would leave out nothing.
+  const watched = watchFilter(services, { ...filter, isByReceipt: true });
   return { ...watched, services, sources: await deployedSources(services.deployment) };
 }
 

@@ -2,7 +2,7 @@
  * Selects the events to which an earlier repair was applied, for `events repair --source repair:OLD:SOURCE`.
  *
  * Each event is represented by that repair, whose record has the event's payload and names the application that it
- * corrected. So the filters refer to the repair, and the event's own record may have expired.
+ * corrected. So the release and the time of application are the repair's, and the event's own record may have expired.
  */
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
@@ -24,7 +24,7 @@ const RAN_STEP: Skip = {
 };
 
 const REPLAYED: Skip = {
-  why: 'they were cleared or replayed after that repair. Check their writes, and name those that still need it by ID',
+  why: 'they were cleared or replayed after that repair. Check their writes, and name those that still need it by ID, without --source',
 };
 
 /** Whether the set of applied repairs is known, and cannot grow. If not, it prints why. */

@@ -88,6 +88,17 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     ]).toEqual([['b1'], null, ['b2'], ['b2']]);
   });
 
+  it("narrows the selection by the events' time of receipt, although every repair was queued later", async () => {
+    const h = await aWrongRepair();
+    await h.workAll();
+    const [{ receivedAt }] = await h.json('events show ledger b2');
+
+    const named = await h.run(`${UNDO} b1 --from ${receivedAt}`);
+    const { printed } = await h.run(`${UNDO} --from ${receivedAt}`);
+
+    expect([named.code, named.printed, printed]).toEqual([2, [], ['ledger b2  repair queued']]);
+  });
+
   it('changes nothing while a repair is unfinished and not stopped', async () => {
     const h = await aWrongRepair();
 
