@@ -34,6 +34,8 @@ export interface Repairable extends RecordedEvent {
   readonly repair?: KnownEvent | undefined;
   /** Set for an earlier repair whose event no longer has an inbox row. */
   readonly hasNoRow?: boolean;
+  /** For an earlier repair: the claim token of the application that it corrected, if the event's row shows that. */
+  readonly corrects?: string | undefined;
 }
 
 /** The source and ID of the inbox row of the event that is to be repaired. */
@@ -61,7 +63,7 @@ export function createQueueRepair(
     if (stored === undefined || inbox === undefined) return { key, ok: false, message: `skipped: ${NO_PAYLOAD.why}` };
     const envelope = toRepairEnvelope(name, stored, {
       ...row,
-      claimToken: correctedToken(stored) ?? inbox.row.claimToken,
+      claimToken: event.corrects ?? correctedToken(stored) ?? inbox.row.claimToken,
     });
     const body = await history.toMessage(envelope);
     await register();

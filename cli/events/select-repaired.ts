@@ -88,10 +88,13 @@ export async function judgeRepaired(
       if (!wasApplied(repair)) return { event: repair, skip: RAN_STEP };
       const { source, eventId } = eventOf(repair);
       const row = (await inbox.read(inboxKey(source, eventId)))?.row;
-      const repairedAt = repair.inbox?.row.application?.at ?? Number.POSITIVE_INFINITY;
-      const stands = row === undefined || (row.status === 'processed' && (row.application?.at ?? 0) <= repairedAt);
+      const appliedAt = row?.application?.at ?? 0;
+      const repairedAt = repair.inbox?.row.application?.at;
+      const stands = row === undefined || (row.status === 'processed' && appliedAt <= (repairedAt ?? appliedAt));
+      // History keeps a repair's first message, which names an earlier application if a replay came before its second.
+      const corrects = appliedAt < (repairedAt ?? 0) ? row?.claimToken : undefined;
       const skip = skipOfStep(repair, filter) ?? (stands ? undefined : REPLAYED);
-      return { event: { ...repair, hasNoRow: row === undefined }, skip };
+      return { event: { ...repair, hasNoRow: row === undefined, corrects }, skip };
     }),
   );
 }

@@ -99,6 +99,24 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     expect([named.code, named.printed, printed]).toEqual([2, [], ['ledger b2  repair queued']]);
   });
 
+  it('undoes a repair that was queued again after a replay had replaced its first message', async () => {
+    const h = await aBadRelease(repairsWith(credit(-90)));
+    await h.run(`${REPAIR} --limit 1`);
+    await h.run('events replay ledger b1 --reason again --yes');
+    await h.workAll();
+    await h.run('dlq discard --all --reason replaced --yes');
+    await h.run('inbox clear repair:tenfold:ledger b1 --reason needed --yes');
+    h.clock.advance(1000);
+    await h.run('events repair tenfold b1 --yes');
+    await h.workAll();
+    const repaired = await h.balances();
+
+    await h.run(UNDO);
+    await h.workAll();
+
+    expect([repaired, await h.balances(), h.parked()]).toMatchObject([{ b1: -79 }, { b1: 11 }, []]);
+  });
+
   it('changes nothing while a repair is unfinished and not stopped', async () => {
     const h = await aWrongRepair();
 
