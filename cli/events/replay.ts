@@ -41,7 +41,8 @@ export function checkReplay(
       `This is a whole batch. Replay its events individually, or use: ${suggestRedrive(summaryOf(event))}`,
     );
   }
-  if (isWaitingInQueue(event, now)) return ['A replay of this event is already queued, so it is not sent again.'];
+  if (isWaitingInQueue(event, now))
+    return ['A replay of this event is already queued. It is sent again in case that was lost, and is applied once.'];
   const repaired = repairs.flatMap(describeRepair);
   if (inbox === undefined) {
     return [
@@ -75,18 +76,13 @@ export async function replaySelected(
     : { key, ok: false, message: 'skipped: it changed after it was selected' };
 }
 
-/**
- * Sends nothing if an earlier replay's message is still waiting.
- *
- * @returns `false` if the inbox row has changed since `event` was read. Nothing is queued then.
- */
+/** @returns `false` if the inbox row has changed since `event` was read. Nothing is queued then. */
 export async function replayEvent(
   { deployment, history, inbox, clock }: HistoryServices,
   event: KnownEvent,
   stored: StoredEvent,
   decision: AuditInfo,
 ): Promise<boolean> {
-  if (isWaitingInQueue(event, clock.now())) return true;
   const queue = await deployment.queue('events');
   const body = await history.toMessage({ ...stored, wait: FOR_REPLAY });
   let { record } = event;

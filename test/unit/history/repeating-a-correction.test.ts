@@ -64,13 +64,18 @@ describe.each([
 });
 
 describe('a repeated replay of one event', () => {
-  it('does not send it again while it waits', async () => {
+  it.each([
+    ['is waiting', () => {}],
+    ['was lost', purgeQueue],
+  ])('applies it once more if the first message %s', async (_name, meanwhile) => {
     const h = await aBadRelease();
+    await h.run(`${REPLAY} --limit 1`);
+    meanwhile(h);
+
     await h.run('events replay b1 --reason again --yes');
+    await h.workAll();
 
-    const again = await h.json('events replay b1 --reason again --yes');
-
-    expect([again, h.queued().length]).toMatchObject([[{ kind: 'replayed', was: 'queued' }], 1]);
+    expect(await h.balances()).toMatchObject({ b1: 11 });
   });
 
   it('sends it after a later clear, although the first replay was marked as sent', async () => {
