@@ -32,6 +32,10 @@ export function createOperatorSequences(table: DynamoTable) {
   }
   const repairSources = async (): Promise<readonly string[]> =>
     (await get(REPAIRS_KEY, true))?.['sources']?.SS?.toSorted() ?? [];
+  async function readRepairTime(attribute: string): Promise<EpochMs | undefined> {
+    const at = (await get(REPAIRS_KEY, true))?.[attribute]?.N;
+    return at === undefined ? undefined : epochMs(Number(at));
+  }
   return {
     read,
     repairSources,
@@ -47,10 +51,25 @@ export function createOperatorSequences(table: DynamoTable) {
         ExpressionAttributeValues: { ':sources': { SS: added }, ':now': { N: String(now) } },
       });
     },
-    async repairFirstRunAt(source: string): Promise<EpochMs | undefined> {
-      const at = (await get(REPAIRS_KEY, true))?.[source]?.N;
-      return at === undefined ? undefined : epochMs(Number(at));
-    },
+    repairFirstRunAt: readRepairTime,
+    /** Records that a repair is queued for an event of this time, unless it has been for an older one. */
+    noteRepaired: (source: string, receivedAt: EpochMs): Promise<void> =>
+      ask('UpdateItem', async () => {
+        const command = new UpdateItemCommand({
+          TableName: table.table,
+          Key: REPAIRS_KEY,
+          UpdateExpression: 'SET #oldest = :at',
+          // Without the time of a first run, release 0.4.0 made that run, and its events are unknown.
+          ConditionExpression: 'attribute_exists(#source) AND (attribute_not_exists(#oldest) OR #oldest > :at)',
+          ExpressionAttributeNames: { '#source': source, '#oldest': `${source}#oldest` },
+          ExpressionAttributeValues: { ':at': { N: String(receivedAt) } },
+        });
+        await table.client.send(command).catch((error: unknown) => {
+          if (!isConditionFailed(error)) throw error;
+        });
+      }),
+    /** The receipt of the oldest event for which the repair was queued, if that is known. */
+    oldestRepairedAt: (source: string) => readRepairTime(`${source}#oldest`),
     async readRepairStop(name: string): Promise<RepairStop | undefined> {
       const stop = (await get(repairSwitchKey(name), true))?.['stopped']?.M;
       return stop && { by: stop['by']?.S ?? '', at: stop['at']?.S ?? '' };

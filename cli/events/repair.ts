@@ -55,6 +55,7 @@ export function createQueueRepair(
       clock.now(),
     ),
   );
+  const oldest = new Map<string, EpochMs>();
   return async (event) => {
     const { record, inbox, repair } = event;
     const row = eventOf(event);
@@ -67,6 +68,10 @@ export function createQueueRepair(
     });
     const body = await history.toMessage(envelope);
     await register();
+    if (record.receivedAt < (oldest.get(envelope.source) ?? Number.POSITIVE_INFINITY)) {
+      await (await deployment.sequences()).noteRepaired(envelope.source, record.receivedAt);
+      oldest.set(envelope.source, record.receivedAt);
+    }
     const now = clock.now();
     const seen = repair?.record ?? {
       ...newRecord(repairKey(name, row), record, record.days),

@@ -77,9 +77,10 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
   const { tag, pageSize = MAX_KEYS_AT_ONCE } = search;
   if (tag === '' || Buffer.byteLength(tag ?? '') > MAX_TAG_BYTES) return;
   const candidates = (tag ?? search.bodyId) === undefined ? await attentionEntries(services, search) : undefined;
+  const from = await indexStartOf(services, search);
   let { cursor } = search;
   do {
-    const found = candidates ?? (await readIndex(services, { ...search, cursor }, pageSize + 1));
+    const found = candidates ?? (await readIndex(services, { ...search, from, cursor }, pageSize + 1));
     const entries = afterCursor(found, { ...search, cursor });
     const page = entries.slice(0, pageSize);
     cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
@@ -137,11 +138,18 @@ function isOfSource(key: string, { source: wanted, withRepairs }: EventFilter): 
 const usesOwnTime = ({ source = '', isByReceipt }: EventFilter): boolean =>
   isRepairSource(source) && isByReceipt !== true;
 
+/** A repair is indexed at its event's receipt, so a search by its own time goes back to the oldest repaired event. */
+async function indexStartOf({ deployment }: HistoryServices, filter: EventFilter): Promise<EpochMs | undefined> {
+  const { source = '', from } = filter;
+  if (from === undefined || !usesOwnTime(filter)) return from;
+  const oldest = await (await deployment.sequences()).oldestRepairedAt(source);
+  return oldest === undefined || oldest < from ? oldest : from;
+}
+
 /** Reads the next `count` entries of every partition that can hold a match. */
 async function readIndex({ history }: HistoryServices, search: HistorySearch, count: number): Promise<IndexEntry[]> {
   const { cursor, oldestFirst = false } = search;
-  // A repair is indexed at its event's receipt, which can be any time before its own.
-  const from = search.from === undefined || usesOwnTime(search) ? undefined : positionAt(Math.max(0, search.from));
+  const from = search.from === undefined ? undefined : positionAt(Math.max(0, search.from));
   const to = search.to === undefined ? undefined : positionAt(search.to + 1);
   const range = oldestFirst ? { from: cursor ?? from, to } : { from, to: cursor ?? to, newestFirst: true };
   // The range includes the cursor's own entry.

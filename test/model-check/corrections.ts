@@ -95,6 +95,9 @@ const history = {
   save: async () => true,
 };
 
+/** These only let later commands find the repair. */
+const registry = { addRepairSources: async () => {}, noteRepaired: async () => {} };
+
 function servicesOf(context: ActorContext): HistoryServices {
   const inbox = inboxOf(context);
   async function readMany(keys: readonly string[]) {
@@ -107,7 +110,7 @@ function servicesOf(context: ActorContext): HistoryServices {
   }
   const deployment = {
     queue: async () => createOperatorQueue({ client: context.sqs, url: config.eventsQueueUrl, isLocal: false }),
-    sequences: async () => ({ repairSources: async () => [], addRepairSources: async () => {} }),
+    sequences: async () => ({ repairSources: async () => [], ...registry }),
   };
   return { inbox: { ...inbox, readMany }, history, clock: context.clock, deployment } as unknown as HistoryServices;
 }
@@ -156,7 +159,7 @@ const stopAndUndo: Role = operator('stop and undo', async (context) => {
     history: historyOfRepair(context),
     deployment: {
       ...deployment,
-      sequences: async () => ({ readRepairStop: async () => stop, addRepairSources: async () => {} }),
+      sequences: async () => ({ readRepairStop: async () => stop, ...registry }),
       worker: async () => ({ describe: async () => ({ hasControl: true }) }),
     },
   } as unknown as HistoryServices;

@@ -1,5 +1,6 @@
 /** Runs the previous release's worker and CLI on repairs and replays that the current release has started, and the reverse. */
 import { expect, it } from 'vitest';
+import { hours } from '../../../lambda/core/time.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
@@ -70,6 +71,15 @@ it.each([REPAIR, REPLAY])('a script sees the same exit codes and JSON from both 
     expect([{ code, printed }, printed.length]).toEqual([await earlier.runPrevious(`${line} --json`), expected]);
     await Promise.all([current.workAll(), earlier.workAsPrevious()]);
   }
+});
+
+it('finds by their own time the repairs of older events that the previous release queued first', async () => {
+  const h = await twoReleases();
+  h.clock.advance(hours(1));
+  await h.runPrevious(`${REPAIR} --limit 1`);
+  await h.run('events repair tenfold b2 --yes');
+
+  expect(await h.json('events list --source repair:tenfold:ledger --last 5m')).toHaveLength(2);
 });
 
 it('a rollback forgets a stop: the waiting repair runs once, and the stopped one after a redrive', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { timeOf } from '../../../lambda/core/history/timeline.ts';
 import { days, hours, toIso } from '../../../lambda/core/time.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { aBadRelease } from './a-bad-release.ts';
@@ -28,6 +29,22 @@ describe("a repair's own time", () => {
     expect(events.map((event) => 'queuedAt' in event)).toEqual([false, false]);
     h.clock.advance(hours(1));
     expect(await h.json(`events list --source ${REPAIRS} --last 5m`)).toEqual([]);
+  });
+
+  it('is searched without reading the history before the oldest repaired event', async () => {
+    const h = await aBadRelease();
+    const [{ receivedAt }] = await h.json('events show ledger b1');
+    h.clock.advance(days(1));
+    for (const id of ['b2', 'b1', 'after']) await h.run(`events repair tenfold ${id} --yes`);
+    const starts = new Set<number>();
+    h.stage.intercept(({ name, input }) => {
+      if (name === 'QueryCommand') starts.add(timeOf(Object(input).ExpressionAttributeValues[':from'].S));
+      return undefined;
+    });
+
+    const listed = await h.json(`events list --source ${REPAIRS} --last 5m`);
+
+    expect([listed.length, [...starts]]).toEqual([3, [Date.parse(receivedAt)]]);
   });
 
   it('does not stop the period of the events from selecting their repairs, as in release 0.4.0', async () => {
