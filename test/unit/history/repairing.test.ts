@@ -1,8 +1,10 @@
+import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { listRepairs } from '../../../cli/records/find-repairs.ts';
 import { requireEvent } from '../../../cli/records/show-event.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
 import { type Handler, hmac, Permanent } from '../../../lambda/oncehook.ts';
+import { TABLES } from '../../support/config.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { SHOP } from '../receive/a-receiver.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
@@ -224,6 +226,25 @@ describe('a repair', () => {
     }
 
     expect([parkedAs, await h.balances()]).toEqual([reasons, CORRECT]);
+  });
+
+  it("whose event's row has expired needs the override again after events retry", async () => {
+    const h = await aBadRelease({ repairs: { tenfold: { paid: () => Promise.reject(new Error('down')) } } });
+    await h.run(`${REPAIR} --limit 1`);
+    await h.stage.client.send(new DeleteItemCommand({ TableName: TABLES.inbox, Key: { id: { S: 'ledger#b1' } } }));
+    await h.workAll();
+    await h.run('dlq redrive --all --process-expired --yes');
+    await h.workAll();
+    h.release('fixed', TENFOLD);
+
+    await h.run('events retry --all --yes');
+    await h.workAll();
+    const reasons = h.parked().map(({ parked }) => parked?.reason);
+    h.clock.advance(hours(1));
+    await h.run('dlq redrive --all --process-expired --yes');
+    await h.workAll();
+
+    expect([reasons, await h.balances(), h.queued()]).toMatchObject([['expired'], { b1: 1 }, []]);
   });
 
   it('that was parked with its own error does not correct a replay whose row has expired', async () => {
