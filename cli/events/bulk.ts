@@ -18,6 +18,8 @@ export interface Skip {
   readonly isExpected?: true;
   /** How the summary of a repair or replay counts the event. @default unfinished */
   readonly countsAs?: 'done' | 'not checked' | 'left out';
+  /** The result of the earlier run that queued the event. A script may repeat the command until it prints nothing. */
+  readonly earlierResult?: EventResult;
 }
 
 export interface Candidate<Event extends KnownEvent = KnownEvent> {
@@ -94,6 +96,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   const { verb, selection, explainNoMatch, explanation, warning, consequences = [], missed } = plan;
   const { terminal } = context;
   const { limit = Number.POSITIVE_INFINITY } = options;
+  const isScripted = options.yes === true && (options.json === true || terminal.isOutputTerminal !== true);
   const skipped = new Map<string, number>();
   let isComplete = true;
   const first: Event[] = [];
@@ -104,6 +107,8 @@ export async function previewAndRun<Event extends KnownEvent>(
     if (skip !== undefined) {
       skipped.set(skip.why, (skipped.get(skip.why) ?? 0) + 1);
       isComplete &&= skip.isExpected === true;
+      if (isScripted && skip.earlierResult !== undefined)
+        terminal.print(resultLine(skip.earlierResult, plan.kind, options.json));
       continue;
     }
     if (++eligible <= Math.min(limit, PREVIEWED)) first.push(event);
@@ -127,6 +132,11 @@ export async function previewAndRun<Event extends KnownEvent>(
 }
 
 export const previewLine = (event: KnownEvent): string => summaryAsLine(summaryOf(event));
+
+function resultLine({ key, ok, message }: EventResult, kind: string, json: BulkOptions['json']): string {
+  const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
+  return json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`;
+}
 
 /** Prints each item's result. On a screen it omits later successes, which would bury the preview and the skipped items. */
 export function createPrintResult(
@@ -172,10 +182,8 @@ export async function actOnEvents<Event extends KnownEvent>(
     for await (const { event, skip } of inTurn(remaining(), run, (each) => (each.skip === undefined ? 1 : 0))) {
       const acted = skip === undefined ? await act(event) : undefined;
       if (acted === undefined) continue;
-      const { key, ok, message } = acted;
-      const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
-      print(ok, json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`);
-      if (ok) {
+      print(acted.ok, resultLine(acted, kind, json));
+      if (acted.ok) {
         done += 1;
         run.advance(total);
       } else hasSkipped = true;

@@ -44,6 +44,12 @@ export function eventOf({ record }: RecordedEvent): Pick<InboxRow, 'source' | 'e
   return { source: originalSource(source), eventId };
 }
 
+export const repairQueued = (event: RecordedEvent): ActionResult => ({
+  key: inboxKey(eventOf(event).source, splitKey(event.record.key).eventId),
+  ok: true,
+  message: 'repair queued',
+});
+
 /** Returns the function that queues the repair of one selected event. It passes over one whose repair has changed. */
 export function createQueueRepair(
   { deployment, history, clock }: HistoryServices,
@@ -59,9 +65,10 @@ export function createQueueRepair(
   return async (event) => {
     const { record, inbox, repair } = event;
     const row = eventOf(event);
-    const key = inboxKey(row.source, splitKey(record.key).eventId);
+    const result = repairQueued(event);
     const stored = await history.load(record);
-    if (stored === undefined || inbox === undefined) return { key, ok: false, message: `skipped: ${NO_PAYLOAD.why}` };
+    if (stored === undefined || inbox === undefined)
+      return { ...result, ok: false, message: `skipped: ${NO_PAYLOAD.why}` };
     const envelope = toRepairEnvelope(name, stored, {
       ...row,
       claimToken: event.corrects ?? correctedToken(stored) ?? inbox.row.claimToken,
@@ -84,7 +91,7 @@ export function createQueueRepair(
     await (await deployment.queue('events')).send({ body, attributes: {}, fifo: undefined, tenant: envelope.source });
     // If a worker has changed the record already, this writes nothing, and the inbox row takes the place of the mark.
     await history.save({ ...queued, sent: { at: now, clearedAt: repair && lastClearOf(repair) } });
-    return { key, ok: true, message: 'repair queued' };
+    return result;
   };
 }
 

@@ -62,6 +62,12 @@ function describeRepair({ name, status }: RepairSummary): readonly string[] {
     : [`The repair ${name} of this event is ${status}. Unless it commits first, it will be parked.`];
 }
 
+export const replayQueued = ({ record }: RecordedEvent): ActionResult => ({
+  key: record.key,
+  ok: true,
+  message: 'queued for replay',
+});
+
 /** Replays one event of a selection. If another run has got to it first, it is skipped. */
 export async function replaySelected(
   services: HistoryServices,
@@ -72,7 +78,7 @@ export async function replaySelected(
   const stored = await services.history.load(event.record);
   if (stored === undefined) return { key, ok: false, message: `skipped: ${NO_PAYLOAD.why}` };
   return (await replayEvent(services, event, stored, decision))
-    ? { key, ok: true, message: 'queued for replay' }
+    ? replayQueued(event)
     : { key, ok: false, message: 'skipped: it changed after it was selected' };
 }
 

@@ -10,7 +10,7 @@ import { readRepairs } from '../records/find-repairs.ts';
 import { type EventFilter, matches } from '../records/search-history.ts';
 import { isClearedForRerun, isWaitingInQueue } from '../records/sent-mark.ts';
 import type { Candidate, Skip } from './bulk.ts';
-import { eventOf, type Repair, type Repairable } from './repair.ts';
+import { eventOf, type Repair, type Repairable, repairQueued } from './repair.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
 import { judgeRepaired, selectRepaired } from './select-repaired.ts';
 import { suggestRedriveStopped } from './stop-repair.ts';
@@ -74,11 +74,12 @@ async function judge(
   return candidates.map(({ event, skip }) => {
     const repair = repairs.get(keyOf(event));
     const ofPayload = hasPayload(event) ? undefined : NO_PAYLOAD;
-    return { event: { ...event, repair }, skip: skipOfRepair(repair, services.clock.now()) ?? skip ?? ofPayload };
+    const ofRepair = skipOfRepair(event, repair, services.clock.now());
+    return { event: { ...event, repair }, skip: ofRepair ?? skip ?? ofPayload };
   });
 }
 
-function skipOfRepair(repair: KnownEvent | undefined, now: EpochMs): Skip | undefined {
+function skipOfRepair(event: RecordedEvent, repair: KnownEvent | undefined, now: EpochMs): Skip | undefined {
   if (repair === undefined || isClearedForRerun(repair)) return undefined;
   const { status, source, parkReason } = summaryOf(repair);
   switch (status) {
@@ -93,7 +94,8 @@ function skipOfRepair(repair: KnownEvent | undefined, now: EpochMs): Skip | unde
         ? { why: `their repair was stopped. To run it: ${suggestRedriveStopped(source)}` }
         : { why: `their repair is parked. See why with: ${suggest('dlq list')}` };
     default:
-      if (isWaitingInQueue(repair, now)) return { why: 'their repair is already queued', isExpected: true };
+      if (isWaitingInQueue(repair, now))
+        return { why: 'their repair is already queued', isExpected: true, earlierResult: repairQueued(event) };
       return repair.inbox === undefined || repair.inbox.row.status === 'cleared'
         ? undefined
         : { why: 'their repair is running, or waiting for a retry', isExpected: true };

@@ -11,6 +11,7 @@ import { isOrdered } from '../records/is-ordered.ts';
 import type { EventFilter } from '../records/search-history.ts';
 import { isWaitingInQueue } from '../records/sent-mark.ts';
 import type { Candidate, Skip } from './bulk.ts';
+import { replayQueued } from './replay.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
 
 export interface ReplayChecks {
@@ -43,7 +44,7 @@ export async function* selectReplayable(
     if (!isProcessed && inbox.row.status !== 'cleared')
       return { why: 'their replay is running, or waiting for a retry', isExpected: true };
     if (isWaitingInQueue(event, services.clock.now()))
-      return { why: 'their replay is already queued', isExpected: true };
+      return { why: 'their replay is already queued', isExpected: true, earlierResult: replayQueued(event) };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
       return { why: 'the deployment has no handler for their type' };
     if (!hasPayload(event)) return NO_PAYLOAD;

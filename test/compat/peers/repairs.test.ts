@@ -66,10 +66,11 @@ it.each([
 it.each([REPAIR, REPLAY])('a script sees the same exit codes and JSON from both releases: %s', async (line) => {
   const [current, earlier] = [await twoReleases(), await twoReleases()];
 
-  for (const expected of [2, 0]) {
+  // The second run finds both messages waiting.
+  for (const [n, expected] of [2, 2, 0].entries()) {
     const { code, printed } = await current.run(`${line} --json`);
     expect([{ code, printed }, printed.length]).toEqual([await earlier.runPrevious(`${line} --json`), expected]);
-    await Promise.all([current.workAll(), earlier.workAsPrevious()]);
+    if (n > 0) await Promise.all([current.workAll(), earlier.workAsPrevious()]);
   }
 });
 

@@ -26,7 +26,8 @@ describe.each([
 
     const { code, notes, printed } = await h.run(line);
 
-    expect([code, printed, h.queues.messages(EVENTS).length]).toEqual([0, [], 1]);
+    expect([code, printed.length, h.queues.messages(EVENTS).length]).toEqual([0, 1, 1]);
+    expect((await h.run(line.replace(' --yes', ''))).printed).toEqual([]);
     expect(notes).toMatch(/1 unfinished.*Skipping 1 event: their \w+ is already queued/s);
   });
 
@@ -38,10 +39,13 @@ describe.each([
     await h.run(line);
 
     h.clock.advance(days(14) - 1);
-    const before = await h.run(line);
+    purgeQueue(h);
+    await h.run(line);
+    const before = h.queued().length;
     h.clock.advance(1);
+    await h.run(line);
 
-    expect([before.printed.length, (await h.run(line)).printed.length]).toEqual([0, 1]);
+    expect([before, h.queued().length]).toEqual([0, 1]);
   });
 
   it('strands nothing if it was killed at any request, and sends at most one message twice', async () => {
@@ -145,6 +149,7 @@ describe('a discarded repair', () => {
     h.clock.advance(1000);
 
     const first = await h.run(REPAIR);
+    await h.workAll();
     await h.run(CLEAR);
     const second = await h.run(REPAIR);
 
@@ -170,6 +175,7 @@ it('inbox clear lets a repair whose message was lost be sent again', async () =>
   purgeQueue(h);
 
   await h.run(CLEAR);
+  await h.run(REPAIR);
 
-  expect((await h.run(REPAIR)).printed).toEqual(['ledger b1  repair queued']);
+  expect(h.queued()).toMatchObject([{ eventId: 'b1' }]);
 });
