@@ -9,8 +9,9 @@
 import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts';
 import { isDiscarded } from '../../lambda/core/inbox/claim-verdict.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { isDiscardedCopy } from '../../lambda/core/inbox/message-verdict.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
@@ -18,6 +19,7 @@ import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { fairGroupOf } from '../../lambda/core/queue/fair-group.ts';
 import { forRedrive } from '../../lambda/core/queue/wait-state.ts';
 import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
+import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -73,7 +75,8 @@ export async function redriveDeadLetters(
 
   async function redrive(deadLetter: DeadLetter): Promise<RedriveOutcome> {
     if (deadLetter.kind === 'unreadable') return { kind: 'unreadable', problem: deadLetter.problem };
-    const decision = deadLetter.reason === 'unconfirmed' ? decisions.get(deadLetter.identity) : undefined;
+    const copyKey = copyKeyOf(deadLetter);
+    const decision = decisions.get(copyKey);
     if (decision !== undefined && wasParkedBefore(deadLetter, decision.by, startedAt))
       return removeDuplicate(held, deadLetter, await decision.outcome);
     if (redriven.has(deadLetter.identity)) return { kind: 'again' };
@@ -81,7 +84,7 @@ export async function redriveDeadLetters(
     redriven.add(deadLetter.identity);
     const sending =
       deadLetter.kind === 'event' ? sendEvent(deps, deadLetter, options) : sendMessage(deps, deadLetter, options);
-    if (deadLetter.reason === 'unconfirmed') decisions.set(deadLetter.identity, { by: deadLetter, outcome: sending });
+    decisions.set(copyKey, { by: deadLetter, outcome: sending });
     const outcome = await sending;
     if (outcome.kind === 'redriven') {
       sent += 1;
@@ -129,7 +132,8 @@ async function sendMessage(
     return found === 'parked' || found === 'running' ? { kind: 'recent' } : { kind: 'redriven', forced: false };
   }
   const row = target === undefined ? await rowIfAvailable(inbox, rowKey) : undefined;
-  if (row?.isDiscarded === true && (createdAt ?? 0) <= (row.discardedUpTo ?? 0)) return { kind: 'discarded' };
+  const copy = { createdAt: createdAt ?? epochMs(0), bodyHash: sha256Hex(message.body) };
+  if (row !== undefined && !isFinished(row) && isDiscardedCopy(row, copy)) return { kind: 'discarded' };
   const forced = deadLetter.reason === 'expired';
   if (forced && options.processExpired !== true) return { kind: 'expired' };
   // Otherwise the consumer would park the redriven copy.
@@ -219,16 +223,23 @@ const AT_ONCE = 10;
 const PACED_GROUPS_PER_SECOND = 5;
 
 /**
- * Deletes a duplicate dead letter of an unconfirmed event, once the event's first dead letter has been redriven. Only
- * one message may carry the operator's override: with a second, the event could be forwarded yet again after another
- * unconfirmed response.
+ * Dead letters with the same key are duplicates. Those of an unconfirmed event always are, because only one message may
+ * carry the operator's override: with a second, the event could be forwarded yet again after another unconfirmed response.
  */
+function copyKeyOf(deadLetter: Readable): string {
+  if (deadLetter.reason === 'unconfirmed') return deadLetter.identity;
+  const payload = deadLetter.kind === 'event' ? deadLetter.envelope.body : deadLetter.message.body;
+  return sha256Hex(JSON.stringify([deadLetter.identity, payload]));
+}
+
+/** Deletes a duplicate once the first dead letter has been redriven. If it stayed, discarding it would stop that redrive. */
 async function removeDuplicate(
   held: HeldMessages,
   deadLetter: DeadLetter,
   first: RedriveOutcome,
 ): Promise<RedriveOutcome> {
-  if (first.kind === 'redriven') await removeSent(held, deadLetter);
+  if (first.kind !== 'redriven') return deadLetter.reason === 'unconfirmed' ? first : { kind: 'again' };
+  await removeSent(held, deadLetter);
   return first;
 }
 

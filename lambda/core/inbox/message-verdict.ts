@@ -44,7 +44,7 @@ export function decideMessage(row: InboxRow, copy: MessageCopy, now: EpochMs): C
  * A discard still covers a copy after a replay's copy has restarted the row. But if the last claim had this payload, the
  * copy may be the only one left, as after a rollback, and dropping it would leave the row unfinished.
  */
-const isDiscardedCopy = (row: InboxRow, copy: MessageCopy): boolean =>
+export const isDiscardedCopy = (row: InboxRow, copy: Pick<MessageCopy, 'createdAt' | 'bodyHash'>): boolean =>
   copy.createdAt <= (row.discardedUpTo ?? -1) && (row.isDiscarded === true || row.bodyHash !== copy.bodyHash);
 
 /**

@@ -185,6 +185,18 @@ describe('dlq discard', () => {
     expect(notes).toMatch(/were not stopped.*Access denied: dynamodb:UpdateItem/);
   });
 
+  it.each([false, true])('of what a redrive has left does not stop that redrive (history off: %s)', async (isOff) => {
+    const stack = await aParkedEvent({ isOff });
+    stack.putSpare();
+    stack.clock.advance(1000);
+
+    await stack.run('dlq redrive --all');
+    await stack.run('dlq discard --all --reason rest --yes');
+    await stack.drain();
+
+    expect(await stack.applied()).toEqual({ e1: 1 });
+  });
+
   it('keeps the message if the inbox is unavailable', async () => {
     const stack = await aParkedEvent();
     stack.stage.intercept((call) => (isInboxUpdate(call) ? { before: new Error('unavailable') } : undefined));

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { Permanent } from '../../../lambda/oncehook.ts';
+import { aMailer } from './a-mailer.ts';
+
+const REPLAY = 'events replay ledger a1 --reason wrong --yes';
+const DISCARD = 'dlq discard --queue outbox --all --reason rest --yes';
+
+/** The consumer has parked the receipt of `a1`, and parks every other copy too. */
+async function aParkedReceipt() {
+  const m = await aMailer();
+  m.api.fail(() => new Permanent('no such template'));
+  await m.payAs('cus_a', 'a1');
+  await m.consume();
+  m.clock.advance(1000);
+  return m;
+}
+
+it("redrives a message's equal dead letters together, so that discarding the rest does not stop it", async () => {
+  const { run, pass, api, clock } = await aParkedReceipt();
+  await run(REPLAY);
+  await pass(1);
+  api.recover();
+  clock.advance(1000);
+
+  expect((await run('dlq redrive --queue outbox --all')).code).toBe(0);
+  await run(DISCARD);
+  await pass(1);
+
+  expect(api.sent).toEqual(['ledger#a1#1']);
+});
+
+it('keeps a dead letter whose payload differs from the redriven one', async () => {
+  const { run, pass, release, inQueue, clock } = await aParkedReceipt();
+  release('fixed', { on: { paid: async (_event, work) => void work.emit('receipt', { to: 'other@example.com' }) } });
+  await run(REPLAY);
+  await pass(1);
+  clock.advance(1000);
+
+  const { code } = await run('dlq redrive --queue outbox --all');
+
+  expect([code, inQueue('outboxDlq')]).toEqual([2, ['ledger#a1#1']]);
+});
