@@ -1,8 +1,10 @@
 /** What the CLI and the console tell an operator before and after a discard. */
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
+import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
+import { isAccessDenied } from '../aws/explain-error.ts';
 import { groupBy } from '../base/group-by.ts';
 import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
@@ -14,35 +16,60 @@ import { nameOf } from './report.ts';
 
 export const RUNNING = 'skipped: an attempt is running, and may apply it. If that attempt fails, discard it again';
 
+type Services = Pick<EventServices, 'inbox' | 'history'>;
+
 /**
  * Returns a warning for each event or message that is being retried, because its dead letter may look like a mere
- * leftover. A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
+ * leftover. A policy that does not cover the inbox gives no warning, and the discard then reports it.
  */
-export async function findWaiting(
-  { inbox, history }: Pick<EventServices, 'inbox' | 'history'>,
-  deadLetters: readonly DeadLetter[],
-): Promise<readonly string[]> {
+export async function findWaiting(services: Services, deadLetters: readonly DeadLetter[]): Promise<readonly string[]> {
   const isBatch = (each: DeadLetter): boolean => each.kind === 'event' && each.envelope.itemIndex === 'all';
+  // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
   const parked = deadLetters.filter((each) => each.reason !== 'receives' && !isBatch(each));
-  const names = new Map(
+  const byKey = new Map(
     parked.flatMap((each) =>
       rowKeysOf(each)
         .slice(0, 1)
-        .map((key) => [key, each.identity]),
+        .map((key) => [key, each]),
     ),
   );
-  const keys = [...names.keys()];
-  const waiting: string[] = [];
-  for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
-    const group = keys.slice(n, n + MAX_KEYS_AT_ONCE);
-    const [rows, records] = await Promise.all([inbox.readMany(group), history?.readMany(group)]);
-    for (const [key, listed] of rows) {
-      if (listed.kind !== 'row' || listed.record.row.hold !== undefined) continue;
-      if (['failed', 'cleared', 'queued'].includes(statusOf({ record: records?.get(key), inbox: listed.record })))
-        waiting.push(`${printable(names.get(key) ?? key)} is waiting for another attempt. The discard stops that too.`);
-    }
+  const entries = [...byKey];
+  const waiting: DeadLetter[] = [];
+  try {
+    for (let n = 0; n < entries.length; n += MAX_KEYS_AT_ONCE)
+      waiting.push(...(await selectWaiting(services, new Map(entries.slice(n, n + MAX_KEYS_AT_ONCE)))));
+  } catch (error) {
+    if (!isAccessDenied(error)) throw error;
   }
-  return waiting;
+  return waiting.map(
+    ({ identity }) => `${printable(identity)} is waiting for another attempt. The discard stops that too.`,
+  );
+}
+
+async function selectWaiting(
+  { inbox, history }: Services,
+  byKey: ReadonlyMap<string, DeadLetter>,
+): Promise<readonly DeadLetter[]> {
+  const keys = [...byKey.keys()];
+  const eventKeyOf = (each: DeadLetter): string => (each.kind === 'outbox' ? eventOfMessage(each.name.id) : '');
+  const eventKeys = [...new Set([...byKey.values()].map(eventKeyOf))].filter((key) => key !== '');
+  const [rows, records, events] = await Promise.all([
+    inbox.readMany(keys),
+    history?.readMany(keys),
+    eventKeys.length === 0 ? undefined : inbox.readMany(eventKeys),
+  ]);
+  return [...byKey].flatMap(([key, each]) => {
+    const listed = rows.get(key);
+    if (listed?.kind !== 'row') return [];
+    const { row } = listed.record;
+    if (row.hold !== undefined) return [];
+    // A parked message's row does not change until the copy that a replay has emitted is attempted.
+    const event = events?.get(eventKeyOf(each));
+    const appliedAt = event?.kind === 'row' ? (event.record.row.application?.at ?? 0) : 0;
+    const isReplayed = row.status === 'parked' && appliedAt > (row.failedAt ?? row.receivedAt);
+    const status = statusOf({ record: records?.get(key), inbox: listed.record });
+    return isReplayed || ['failed', 'cleared', 'queued'].includes(status) ? each : [];
+  });
 }
 
 /** Says what a discard did not achieve, if anything. */

@@ -40,3 +40,23 @@ it('keeps a dead letter whose payload differs from the redriven one', async () =
 
   expect([code, inQueue('outboxDlq')]).toEqual([2, ['ledger#a1#1']]);
 });
+
+it.each([
+  ['warns', [REPLAY], true],
+  ['does not warn', [], false],
+])('a discard %s of the copy that a replay has emitted', async (_, lines, isWarned) => {
+  const { run, workAll } = await aParkedReceipt();
+  for (const line of lines) await run(line);
+  await workAll();
+
+  expect((await run(DISCARD)).notes.includes('The discard stops that too')).toBe(isWarned);
+});
+
+it('a discard with --possibly-applied needs no access to the inbox', async () => {
+  const { run, stage, inQueue } = await aParkedReceipt();
+  stage.intercept(() => ({ before: Object.assign(new Error('denied'), { name: 'AccessDeniedException' }) }));
+
+  const { code, notes } = await run(`${DISCARD} --possibly-applied`);
+
+  expect([code, inQueue('outboxDlq'), notes]).toEqual([0, [], expect.stringContaining('were not stopped')]);
+});
