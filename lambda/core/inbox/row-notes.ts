@@ -65,7 +65,7 @@ export interface RowNotes {
   readonly hold?: OperatorAction | undefined;
   /** Set while `events retry --messages` has granted an attempt that has not started. */
   readonly isRetryRequested?: true | undefined;
-  /** Set while a message's row is parked by a discard. An event's row has `discard` instead. */
+  /** Set while the row is parked by a discard. */
   readonly isDiscarded?: true | undefined;
   /** A discard covers the copies of a message that were created at or before this time. */
   readonly discardedUpTo?: EpochMs | undefined;
