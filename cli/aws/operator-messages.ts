@@ -4,6 +4,7 @@ import {
   buildCreateHeld,
   buildDiscardMessage,
   buildHold,
+  buildParkAgain,
   buildReleaseHold,
   buildRequestRetry,
   type CommittedMessage,
@@ -58,12 +59,12 @@ export function createOperatorMessages(dynamoTable: DynamoTable, createToken: ()
       }
     });
 
-  async function act(key: string, now: EpochMs, plan: Plan): Promise<MessageChange> {
+  async function act(key: string, now: EpochMs, plan: Plan, lastAppliedAt?: EpochMs): Promise<MessageChange> {
     const token = createToken();
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const item = await get(encodeItem({ id: key }), true);
       const row = item === undefined ? undefined : decodeRow(item);
-      const found = messageStateOf(row, now);
+      const found = messageStateOf(row, now, lastAppliedAt);
       const input = plan({ table, token }, row, found);
       if (input === undefined) return { isChanged: false, found };
       if (await write(input, token)) return { isChanged: true, found };
@@ -76,12 +77,15 @@ export function createOperatorMessages(dynamoTable: DynamoTable, createToken: ()
      * Holds a waiting message, so that the consumer parks it when it returns. A message without a row gets one, unless
      * it is so old that it may have been applied and its row may have expired.
      */
-    hold: (message: CommittedMessage, action: OperatorAction, window: DedupWindow): Promise<MessageChange> =>
-      act(consumerKey(message.id), action.at, (target, row, state) => {
+    hold(message: CommittedMessage, action: OperatorAction, window: DedupWindow): Promise<MessageChange> {
+      const plan: Plan = (target, row, state) => {
+        if (row !== undefined && state === 'parked') return buildParkAgain(target, row, action);
         if (row !== undefined) return state === 'waiting' ? buildHold(target, row, action) : undefined;
         const isTooOld = mayBeForgotten({ receivedAt: message.createdAt }, action.at, window);
         return isTooOld ? undefined : buildCreateHeld(target, message, action);
-      }),
+      };
+      return act(consumerKey(message.id), action.at, plan, message.lastAppliedAt);
+    },
     /** Grants a failed message one uncounted attempt, when it next returns. */
     retry: (key: string, now: EpochMs): Promise<MessageChange> =>
       act(key, now, (target, row, state) =>

@@ -60,18 +60,20 @@ function skipIn(command: MessageCommand, state: MessageState): Skip {
 /** Why a message cannot be retried or parked, or `undefined` if it can. */
 export function skipOfMessage(command: MessageCommand, message: UnfinishedMessage, now: EpochMs): Skip | undefined {
   const row = message.inbox?.row;
-  const state = messageStateOf(row, now);
+  const state = messageStateOf(row, now, message.lastAppliedAt);
   if (command === 'retry') return state === 'waiting' && row?.status === 'failed' ? undefined : skipIn(command, state);
   if (row !== undefined && row.key !== consumerKey(message.id))
     return { why: 'its ID is stored as a hash, and its event was not found' };
-  return state === 'waiting' || (state === 'no-row' && !message.mayBeConsumed) ? undefined : skipIn(command, state);
+  // A message still reads `parked` while its redrive or replay waits in the queue.
+  const canStop = state === 'waiting' || state === 'parked' || (state === 'no-row' && !message.mayBeConsumed);
+  return canStop ? undefined : skipIn(command, state);
 }
 
 /**
  * Orders messages for a command. Parking the head of a FIFO group releases the messages behind it, so those are held
  * first. They are the newest, and have had no attempt.
  *
- * @param messages Oldest first, with the unattempted ones last.
+ * @param messages Oldest first, with the parked ones first and the unattempted ones last.
  */
 export const inOrderOf = (command: MessageCommand, messages: readonly UnfinishedMessage[]) =>
   command === 'park' ? messages.toReversed() : messages;

@@ -8,6 +8,7 @@ import { mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import { consumerKey, eventOfMessage, OUTBOX_SOURCE, sourceOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
+import { mayFollowDiscard } from '../../lambda/core/inbox/message-state.ts';
 import { once } from '../../lambda/core/once.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
@@ -25,6 +26,8 @@ export interface UnfinishedMessage {
   readonly status: MessageStatus;
   /** When its event was first applied or, if that is unknown, when the message was sent. */
   readonly createdAt: EpochMs;
+  /** When its event was last applied, if that is known. */
+  readonly lastAppliedAt?: EpochMs | undefined;
   /** The consumer's row. It is absent until the message has had an attempt or has been parked. */
   readonly inbox: InboxRecord | undefined;
   /** Set if it has no row, but may have had one that expired: its event was first applied before the dedup window. */
@@ -139,7 +142,9 @@ function createReadListed(
       const commits = commitsOf(event);
       const createdAt = commits[0] ?? now;
       if (inbox !== undefined && !isExpired(inbox.row, now)) {
-        found.push({ id, topic, createdAt, status: messageStatusOf(inbox), inbox });
+        const lastAppliedAt = commits.at(-1);
+        const status = mayFollowDiscard(inbox.row, lastAppliedAt) ? 'emitted' : messageStatusOf(inbox);
+        found.push({ id, topic, createdAt, lastAppliedAt, status, inbox });
         continue;
       }
       const window = await readWindow();
@@ -159,7 +164,7 @@ function commitsOf({ inbox }: KnownEvent): readonly EpochMs[] {
   return times.flatMap(({ processedAt }) => (processedAt === undefined ? [] : epochMs(Date.parse(processedAt))));
 }
 
-/** Adds the messages with these keys to `listed`. The result is oldest first, with the unattempted messages last. */
+/** Adds the messages with these keys to `listed`. The result is oldest first within each rank. */
 async function withIndexed(
   { inbox }: EventServices,
   listed: readonly UnfinishedMessage[],
@@ -174,9 +179,12 @@ async function withIndexed(
       found.set(key, { id, topic, createdAt, status: messageStatusOf(each.record), inbox: each.record });
     }
   }
-  const rank = ({ inbox }: UnfinishedMessage): number => Number(inbox === undefined);
   return [...found.values()].filter(isUnfinished).sort((a, b) => rank(a) - rank(b) || a.createdAt - b.createdAt);
 }
+
+/** Parked messages come first, and unattempted ones last. */
+const rank = ({ status, inbox }: UnfinishedMessage): number =>
+  status === 'emitted' ? 2 : inbox?.row.status === 'parked' ? 0 : 1;
 
 const isUnfinished = ({ status }: UnfinishedMessage): boolean => status !== 'consumed' && status !== 'discarded';
 

@@ -25,6 +25,8 @@ export interface CommittedMessage {
   readonly topic: string;
   /** When its event was committed. */
   readonly createdAt: EpochMs;
+  /** When its event was last applied, which a replay changes. */
+  readonly lastAppliedAt?: EpochMs | undefined;
 }
 
 /** The table, and the row's new claim token. */
@@ -51,9 +53,21 @@ const whenStopped = (row: InboxRow): string[] => [
   ...lastErrorParts(row, 'nextAttemptAt', 'retryUntil'),
 ];
 
-/** Holds a message. Its row is `failed` until the consumer has sent the dead letter. */
+/**
+ * Holds a message. Its row is `failed` until the consumer has sent the dead letter. A discarded row loses its hash, so
+ * that the discarded copies are still dropped.
+ */
 export const buildHold = (target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput =>
-  change(target, row, held(row.key, action, target.token), whenStopped(row));
+  change(
+    target,
+    row,
+    { ...held(row.key, action, target.token), ...(row.isDiscarded === true && { bodyHash: '' }) },
+    whenStopped(row),
+  );
+
+/** Stops the copies of a parked message that wait in the queue, such as a redrive. The row cannot show if there are any. */
+export const buildParkAgain = (target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput =>
+  change(target, row, { operatorPark: encodeOperatorPark(action, target.token) }, []);
 
 /** Creates a held row for a message that has had no attempt. The condition protects the row of a first attempt. */
 export function buildCreateHeld(

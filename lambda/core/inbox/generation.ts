@@ -6,7 +6,7 @@
  */
 
 import { POSSIBLY_APPLIED } from '../handler/sql-handler.ts';
-import { sha256Hex } from './inbox-key.ts';
+import { OUTBOX_SOURCE, sha256Hex } from './inbox-key.ts';
 import { type InboxRow, isFinished } from './inbox-row.ts';
 import { hasCapability } from './store-capabilities.ts';
 
@@ -25,6 +25,7 @@ export const idempotencyKeyOf = (key: string, generation: number): string => sha
 /**
  * Whether a store other than DynamoDB may have applied an unfinished event. If an attempt parked the event, a store
  * with the `findsCommits` capability was checked first, so the event is known to be unapplied unless that check failed.
+ * An operator parks an event without an attempt, but a message only through one.
  */
 export const isPossiblyApplied = (row: Row): boolean =>
   row.store !== undefined &&
@@ -32,6 +33,6 @@ export const isPossiblyApplied = (row: Row): boolean =>
   row.isUnsent !== true &&
   (!hasCapability(row.store, 'findsCommits') ||
     row.status !== 'parked' ||
-    row.operatorPark?.isCurrent === true ||
+    (row.operatorPark?.isCurrent === true && row.source !== OUTBOX_SOURCE) ||
     (row.discard?.isCurrent === true && !row.discard.wasParked) ||
     row.lastError?.name === POSSIBLY_APPLIED);

@@ -4,7 +4,7 @@ import { type InboxRow, isFinished } from './inbox-row.ts';
 /**
  * What an outbox message's inbox row means for an operator:
  * - `no-row`: it has had no attempt, or its row has expired.
- * - `waiting`: its last attempt failed or crashed, or its row was cleared.
+ * - `waiting`: its last attempt failed or crashed, its row was cleared, or a replay has followed its discard.
  * - `running`: an attempt has a live claim.
  * - `held`: an operator has parked it, and its dead letter is sent when it next returns.
  * - `parked`: its dead letter has been sent.
@@ -13,9 +13,15 @@ import { type InboxRow, isFinished } from './inbox-row.ts';
  */
 export type MessageState = 'no-row' | 'waiting' | 'running' | 'held' | 'parked' | 'discarded' | 'finished';
 
-export function messageStateOf(row: InboxRow | undefined, now: EpochMs): MessageState {
+/** Whether a replay may have emitted a discarded message again. Its row changes only when that copy is attempted. */
+export const mayFollowDiscard = (row: InboxRow, lastAppliedAt: EpochMs | undefined): boolean =>
+  row.isDiscarded === true && (lastAppliedAt ?? 0) > (row.discardedUpTo ?? 0);
+
+/** @param lastAppliedAt When the message's event was last applied, if that is known. */
+export function messageStateOf(row: InboxRow | undefined, now: EpochMs, lastAppliedAt?: EpochMs): MessageState {
   if (row === undefined) return 'no-row';
   if (isFinished(row)) return 'finished';
+  if (mayFollowDiscard(row, lastAppliedAt)) return 'waiting';
   if (row.status === 'parked') return row.isDiscarded === true ? 'discarded' : 'parked';
   if (row.status === 'claimed' && (row.leaseUntil ?? 0) > now) return 'running';
   return row.hold === undefined ? 'waiting' : 'held';

@@ -33,7 +33,7 @@ export function decideMessage(row: InboxRow, copy: MessageCopy, now: EpochMs): C
   if (isFinished(row) || row.status === 'cleared') return undefined;
   if (isDiscardedCopy(row, copy)) return DROP;
   if (row.isDiscarded === true) return RESTART;
-  if (row.operatorPark?.isCurrent === true) return decideParked(row, copy);
+  if (row.operatorPark?.isCurrent === true) return decideParked(row, row.operatorPark.at, copy);
   if (row.status === 'claimed' && (row.leaseUntil ?? 0) > now) return undefined;
   if (row.hold !== undefined) return toPark(row);
   const dueAt = row.status === 'failed' ? scheduledAt(row, copy) : undefined;
@@ -48,13 +48,13 @@ export const isDiscardedCopy = (row: InboxRow, copy: Pick<MessageCopy, 'createdA
   copy.createdAt <= (row.discardedUpTo ?? -1) && (row.isDiscarded === true || row.bodyHash !== copy.bodyHash);
 
 /**
- * Only a new redrive or a later replay restarts a message that an operator has parked. An earlier copy is dropped if the
- * dead letter has its payload, and is otherwise parked too.
+ * Only a redrive or replay that follows an operator's park restarts the message. One that was already waiting is parked
+ * again, because its dead letter may be gone. Any other copy is dropped if the dead letter has its payload.
  */
-function decideParked(row: InboxRow, copy: MessageCopy): ClaimVerdict {
-  const isLater =
-    copy.redrivenAt === undefined ? copy.createdAt > (row.failedAt ?? 0) : isNewRedrive(row, copy.redrivenAt);
-  if (isLater) return RESTART;
+function decideParked(row: InboxRow, parkedAt: EpochMs, copy: MessageCopy): ClaimVerdict {
+  const { createdAt, redrivenAt } = copy;
+  const isNew = redrivenAt === undefined ? createdAt > (row.failedAt ?? 0) : isNewRedrive(row, redrivenAt);
+  if (isNew) return (redrivenAt ?? createdAt) >= parkedAt ? RESTART : toPark(row);
   return row.bodyHash === copy.bodyHash ? DROP : toPark(row);
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createOperatorMessages } from '../../../cli/aws/operator-messages.ts';
+import { isPossiblyApplied } from '../../../lambda/core/inbox/generation.ts';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
 import { days, plus } from '../../../lambda/core/time.ts';
@@ -32,6 +33,18 @@ describe("an operator's write to a message's row", () => {
       lastError: { message: 'boom' },
       nextAttemptAt: undefined,
     });
+  });
+
+  it('leaves a SQL message possibly applied only until the consumer has parked it', async () => {
+    const { hold, row, runFor } = await aFailedMessage();
+    const asSql = async () => [await row()].map((each) => each && isPossiblyApplied({ ...each, store: 'postgres' }));
+
+    await hold(MESSAGE, ACTION, WINDOW);
+    expect(await asSql()).toEqual([true]);
+
+    await runFor(300_000);
+    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'parked' });
+    expect(await asSql()).toEqual([false]);
   });
 
   it('reports its own write as a change if the SDK sends it twice', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import { Permanent } from '../../../lambda/oncehook.ts';
 import { aMailer, mail } from './a-mailer.ts';
 
 /** The mail API is down, and the receipts of `a1` for `cus_a` and `b1` for `cus_b` have failed. */
@@ -58,6 +59,71 @@ describe('events park --messages', () => {
     await workAll();
 
     expect(await park('a1')).toEqual(['ledger#a1#2', 'ledger#a1#1']);
+  });
+
+  describe('a message that already reads parked or discarded', () => {
+    /** The receipt of `a1` is in the DLQ, and the mail API has recovered. */
+    async function aParkedReceipt(by: 'an operator' | 'its consumer') {
+      const m = await aMailer();
+      m.api.fail(() => new Permanent('no such template'));
+      await m.payAs('cus_a', 'a1');
+      if (by === 'an operator') await m.run('events park --messages a1 --yes');
+      await m.pass(1);
+      m.api.recover();
+      /** Runs each command, and then the worker, a second after the previous one. */
+      async function runAll(...lines: readonly string[]): Promise<void> {
+        for (const line of lines) {
+          m.clock.advance(1000);
+          expect(await m.run(line)).toMatchObject({ code: 0 });
+          await m.workAll();
+        }
+      }
+      return { ...m, runAll };
+    }
+    const PARK = 'events park --messages a1 --yes';
+    const REDRIVE = 'dlq redrive --queue outbox --all';
+    const DISCARD = 'dlq discard --queue outbox --all --reason wrong --yes';
+    const REPLAY = 'events replay ledger a1 --reason wrong --yes';
+
+    it.each([
+      ['an operator', [REDRIVE]],
+      ['its consumer', [REDRIVE]],
+      ['an operator', [REPLAY]],
+      ['its consumer', [REPLAY]],
+      ['its consumer', [DISCARD, REPLAY]],
+    ] as const)('is stopped, and not lost, if %s parked it and %j has queued a copy', async (by, lines) => {
+      const { runAll, pass, api } = await aParkedReceipt(by);
+
+      await runAll(...lines, PARK);
+      await pass(1);
+      expect(api.sent).toEqual([]);
+
+      await runAll(REDRIVE);
+      await pass(1);
+      expect(api.sent).toEqual(['ledger#a1#1']);
+    });
+
+    it('is named by an erasure, and can be discarded, if a replay has followed its discard', async () => {
+      const { runAll, run, pass, api, inQueue } = await aParkedReceipt('its consumer');
+      await runAll(DISCARD, REPLAY);
+      expect((await run('events erase a1 --reason asked')).notes).toContain('Not consumed yet: 1 outbox message');
+
+      await runAll(PARK, DISCARD);
+      await pass(1);
+
+      expect((await run('events erase a1 --reason asked')).notes).not.toContain('Not consumed yet');
+      expect([api.sent, inQueue('outbox'), inQueue('outboxDlq')]).toEqual([[], [], []]);
+    });
+
+    it('comes last, so that a repeated command with --limit reaches the others', async () => {
+      const { payAs, api, json, run, pass } = await aMailer();
+      api.fail();
+      for (const id of ['a1', 'a2']) await payAs('cus_a', id);
+      await run('events park --messages a2 --yes');
+      await pass(1);
+
+      expect(await json('events park --messages --all --limit 1 --yes')).toMatchObject([{ id: 'ledger#a1#1' }]);
+    });
   });
 
   it("finds a failing message after its event's row has expired", async () => {
