@@ -1,0 +1,89 @@
+/** Runs the previous release's commands on the rows of held and discarded messages. The consumer is the current one. */
+import { describe, expect, it } from 'vitest';
+import { CONFIG, TABLES } from '../../support/config.ts';
+import { aMailer } from '../../unit/history/a-mailer.ts';
+import { loadRuntime } from './previous-runtime.ts';
+
+const previous = loadRuntime('84e760b0');
+
+const ID = 'ledger#a1#1';
+const PARK = 'events park --messages a1 --yes';
+const DISCARD = 'dlq discard --queue outbox --all --reason wrong --yes';
+const REDRIVE = 'dlq redrive --queue outbox --all';
+
+/** The receipt of `a1` has been through these steps, each of which is a current command or `wait`. Mail works again. */
+async function aReceiptAfter(steps: readonly string[]) {
+  const m = await aMailer();
+  m.api.fail();
+  await m.payAs('cus_a', 'a1');
+  for (const step of steps) {
+    m.clock.advance(1000);
+    if (step === 'wait') await m.pass(6);
+    else expect((await m.run(step)).code).toBe(0);
+  }
+  m.api.recover();
+
+  const { client } = m.stage;
+  const deployment = {
+    ...m.deployment,
+    inbox: async () => previous.createOperatorInbox({ client, table: TABLES.inbox }),
+    queue: async (name: 'outbox' | 'outboxDlq') => ({
+      ...previous.createOperatorQueue({
+        client: m.queues.client,
+        url: CONFIG[`${name === 'outbox' ? 'outboxQueue' : name}Url`],
+      }),
+      depth: (await m.deployment.queue(name)).depth,
+    }),
+  };
+  async function runPrevious(line: string) {
+    m.clock.advance(1000);
+    const { context, printed } = m.operate();
+    const args = `${line} --json --stack Test`.split(' ');
+    const code = await previous.run(args, { ...context, openDeployment: async () => deployment });
+    return { code, printed: printed.map((each) => JSON.parse(each)) };
+  }
+  return { ...m, runPrevious };
+}
+
+describe.each([
+  ['held before its first attempt', [PARK], 'failed'],
+  ['held', ['wait', PARK], 'failed'],
+  ['parked', ['wait', PARK, 'wait'], 'parked'],
+  ['parked twice', ['wait', PARK, 'wait', PARK], 'parked'],
+  ['discarded', ['wait', PARK, DISCARD], 'parked'],
+])('a message that is %s', (state, steps, status) => {
+  const hasDeadLetter = state.startsWith('parked');
+
+  it('is shown by the previous CLI, and stays stopped through its discard and erasure', async () => {
+    const { runPrevious, pass, api } = await aReceiptAfter(steps);
+
+    expect(await runPrevious('events show ledger a1')).toMatchObject({
+      code: 0,
+      printed: [{ messages: [{ status }] }],
+    });
+    expect(await runPrevious(DISCARD)).toMatchObject({ code: 0, printed: hasDeadLetter ? [{ id: ID }] : [] });
+    expect((await runPrevious('events erase ledger a1 --reason asked --yes')).code).toBe(0);
+    await pass(6);
+
+    expect(api.sent).toEqual([]);
+  });
+
+  it('is sent by the previous redrive only if it has a dead letter', async () => {
+    const { runPrevious, pass, api } = await aReceiptAfter(steps);
+
+    expect((await runPrevious(REDRIVE)).code).toBe(0);
+    await pass(6);
+
+    expect(api.sent).toEqual(hasDeadLetter ? [ID] : []);
+  });
+
+  it('is sent once after the previous CLI has cleared and redriven it', async () => {
+    const { runPrevious, pass, api } = await aReceiptAfter(steps);
+
+    expect((await runPrevious(`inbox clear outbox: ${ID} --reason resend --yes`)).code).toBe(0);
+    await runPrevious(REDRIVE);
+    await pass(6);
+
+    expect(api.sent).toEqual([ID]);
+  });
+});
