@@ -135,6 +135,7 @@ describe('a discarded repair', () => {
 
     expect(notes).toMatch(/their repair was discarded.*inbox clear repair:tenfold:ledger ID/);
     expect([before, cleared.code, await h.balances()]).toMatchObject([{ b1: 10 }, 0, { b1: 1, b2: 1 }]);
+    expect(cleared.notes).not.toContain('dlq redrive');
     expect(await h.json('events show repair:tenfold:ledger b1')).toMatchObject([{ status: 'processed' }]);
   });
 
