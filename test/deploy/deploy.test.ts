@@ -62,7 +62,7 @@ describe('the app of this repository', () => {
     expect(await app.send('github', 'push', `--id ${eventId}`)).toEqual(['queued']);
     expect(await app.findings()).toContainEqual(expect.stringMatching(/^warn .*paused by ada since .*\(migration\)/));
     await expect(app.succeed(`npx oncehook inbox show github ${eventId} --stack Oncehook-dev`)).rejects.toThrow(
-      'No event has the ID',
+      'Event not found in the inbox of github',
     );
 
     await app.succeed('npx oncehook resume --stack Oncehook-dev');

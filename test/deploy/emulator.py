@@ -3,12 +3,13 @@
 Each addition cites the AWS documentation. Remove an addition when MiniStack implements it.
 """
 
+import html
 import json
 
 from ministack.app import app  # noqa: F401
-from ministack.core import iam_actions
+from ministack.core import iam_actions, iam_evaluator
 from ministack.services import dynamodb, eventbridge, secretsmanager
-from ministack.services.cloudformation import provisioners
+from ministack.services.cloudformation import handlers, provisioners
 
 
 def wrap(resource_type, action, wrapper):
@@ -106,13 +107,20 @@ dynamodb_context = iam_actions.dynamodb_service_context
 
 
 def context_with_keys(body):
-    """A request for one item has its partition key in `LeadingKeys`, and a batch read has its table's projection.
+    """Sets DynamoDB's condition keys, which MiniStack derives only from a projection.
+
+    A request for one item has its partition key in `LeadingKeys`, and a batch read has its table's projection. An update
+    has its `Attributes` and `ReturnValues`.
 
     https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/specifying-conditions.html
     """
     request = json.loads(body or b"{}")
     tables = list(request.get("RequestItems", {}).values())
     context = dynamodb_context(json.dumps(tables[0]) if len(tables) == 1 else body)
+    if "UpdateExpression" in request:
+        # Oncehook's updates of the history table, which alone have such conditions, use a placeholder for every name.
+        attributes = [*request["Key"], *request.get("ExpressionAttributeNames", {}).values()]
+        context = {"dynamodb:Attributes": attributes, "dynamodb:ReturnValues": request.get("ReturnValues", "NONE")}
     table = dynamodb._tables.get(request.get("TableName"))
     if table and "Key" in request:
         context["dynamodb:LeadingKeys"] = list(request["Key"].get(table["pk_name"], {}).values())
@@ -120,6 +128,21 @@ def context_with_keys(body):
 
 
 iam_actions.dynamodb_service_context = context_with_keys
+
+enforce = iam_evaluator.enforce
+
+
+def enforce_without_select(key, action, *request, service_context=None, **options):
+    """Only reads have the condition key `Select`: AWS's example allows updates under a condition on it.
+
+    https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_examples_dynamodb_attributes.html
+    """
+    if action.removeprefix("dynamodb:") not in ("GetItem", "BatchGetItem", "Query", "Scan"):
+        service_context = {name: value for name, value in (service_context or {}).items() if name != "dynamodb:Select"}
+    return enforce(key, action, *request, service_context=service_context, **options)
+
+
+iam_evaluator.enforce = enforce_without_select
 
 describe_event_bus = eventbridge._describe_event_bus
 
@@ -147,3 +170,21 @@ def buses_of_request(body, *location):
 
 
 iam_actions.eventbridge_resource_arns = buses_of_request
+
+summarize = handlers._ACTION_HANDLERS["GetTemplateSummary"]
+
+
+def summary_with_metadata(params):
+    """The summary of a stack has its template's `Metadata`, as JSON.
+
+    https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_GetTemplateSummary.html
+    """
+    status, headers, body = summarize(params)
+    stack = handlers._resolve_stack(handlers._p(params, "StackName")) or {}
+    metadata = handlers._parse_template(stack.get("_template_body", "{}")).get("Metadata")
+    end = "</GetTemplateSummaryResult>"
+    element = f"<Metadata>{html.escape(json.dumps(metadata))}</Metadata>" if metadata else ""
+    return status, headers, body.replace(end.encode(), (element + end).encode())
+
+
+handlers._ACTION_HANDLERS["GetTemplateSummary"] = summary_with_metadata
