@@ -9,6 +9,8 @@ import { runConsole } from '../console/console-process.ts';
 import { seedModules } from '../package/seed-modules.ts';
 import { type DeployTarget, openTarget } from './deploy-target.ts';
 import { deployedApp } from './deployed-app.ts';
+import { addShop } from './operated-shop.ts';
+import { describeOperatorCommands } from './operator-commands.ts';
 import { addPublishing, publishEvents, runReader } from './publishing.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -118,6 +120,7 @@ describe('the app of this repository', () => {
 describe('a project made by init', () => {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-deploy-init-'));
   const project = join(folder, 'webhooks');
+  const installed = join(project, 'node_modules/oncehook');
   const handler = join(project, 'lambda/handlers/credit-invoice.ts');
   let app: ReturnType<typeof deployedApp>;
   beforeAll(async () => {
@@ -133,8 +136,10 @@ describe('a project made by init', () => {
     seedModules(project);
     execFileSync('npm', ['install', '--prefer-offline'], { cwd: project, env });
     addPublishing(project);
+    addShop(project);
     await app.deploy();
     await app.setSecret('stripe');
+    await app.setSecret('shop');
   });
   afterAll(async () => {
     await app.remove();
@@ -233,12 +238,10 @@ export const creditInvoice = async () => {
     await audit(page, 'deployed-overview');
   });
 
+  describeOperatorCommands(() => ({ place, app, signingSecret, installed }));
+
   async function openConsole(...flags: readonly string[]) {
-    const { url } = await runConsole(
-      ['--stack', 'Webhooks', ...flags],
-      app.operator(),
-      join(project, 'node_modules/oncehook'),
-    );
+    const { url } = await runConsole(['--stack', 'Webhooks', ...flags], app.operator(), installed);
     const browser = await launchBrowser();
     onTestFinished(() => browser.close());
     return openPage(browser, url);

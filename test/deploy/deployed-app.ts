@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { expect, inject } from 'vitest';
 import type { DeployTarget } from './deploy-target.ts';
 
-const POLLING = { interval: 500, timeout: 60_000 };
+export const POLLING = { interval: 500, timeout: 60_000 };
 
 /** The outputs with the policies for operators. */
 const POLICIES = ['OperatorPolicyArn', 'HistoryPayloadPolicyArn', 'SelfTestPolicyArn', 'TargetsPolicyArn'];

@@ -1,0 +1,48 @@
+/** A source and a consumer that `operated-shop.ts` copies into a project. Each handler counts its commits for an order. */
+import {
+  type Handler,
+  hours,
+  type MessageHandler,
+  onceConsumer,
+  RetryLater,
+  stripe,
+  tables,
+  type Work,
+} from 'oncehook';
+
+/** Waits instead while the table has the row `outage:COUNTER`, whose `seconds` is the delay. */
+async function count(work: Pick<Work, 'get' | 'write'>, order: string, counter: string): Promise<void> {
+  const Key = { accountId: `outage:${counter}` };
+  const outage = await work.get({ TableName: tables.accounts, Key, attributes: ['seconds'] });
+  if (outage !== undefined) throw new RetryLater(outage['seconds'], `${counter} is unavailable`);
+  work.write({
+    Update: {
+      TableName: tables.accounts,
+      Key: { accountId: order },
+      UpdateExpression: 'ADD #counter :one',
+      ExpressionAttributeNames: { '#counter': counter },
+      ExpressionAttributeValues: { ':one': 1 },
+    },
+  });
+}
+
+const counting =
+  (counter: string): Handler<{ readonly id: string }> =>
+  (event, work) =>
+    count(work, event.body.id, counter);
+
+const ship: Handler<{ readonly id: string }> = async ({ body }, work) => {
+  work.emit('receipt.requested', { order: body.id });
+  return { address: 'Harbour Road 1' };
+};
+
+export const shop = {
+  provider: stripe({ mode: 'test' }),
+  retryFor: hours(20),
+  on: { 'order.paid': counting('paid'), 'order.shipped': ship },
+  repairs: { fix: { 'order.paid': counting('fixed') }, undo: { 'order.paid': counting('undone') } },
+};
+
+const mail: MessageHandler<{ order: string }> = ({ payload }, work) => count(work, payload.order, 'mailed');
+
+export const consumer = onceConsumer({ 'receipt.requested': mail }, { retryFor: hours(20) });
