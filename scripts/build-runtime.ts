@@ -57,7 +57,7 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       plugins: [
         ...plugins,
         environmentCredentials,
-        ...[leaveEntry, leaveOnDemand, withoutUnused, standIns, builtIns, versionOnly].map(requireMatches),
+        ...[leaveEntry, leaveOnDemand, withoutUnused, standIns, builtIns, versionOnly, regionsOnly].map(requireMatches),
       ],
     }),
     buildOnDemand(S3_CLIENT, []),
@@ -136,6 +136,8 @@ const withoutUnused: Plugin = {
     }
     // The signer needs it only for the messages of an event stream.
     onResolve({ filter: /^\.\/HeaderFormatter$/ }, () => unused);
+    // The fallback for EC2. Lambda always sets AWS_REGION.
+    onResolve({ filter: /\/getInstanceMetadataRegion$/ }, () => unused);
     // The fallback for platforms without node:crypto.
     onResolve({ filter: /\/Sha256Js$/ }, () => unused);
     onResolve({ filter: /^node:fs$/ }, ({ importer }) =>
@@ -143,7 +145,7 @@ const withoutUnused: Plugin = {
     );
     onLoad({ filter: /.*/, namespace: 'unused' }, () => ({
       contents:
-        'export class ReadStream {} export class EndpointCache {} export class HeaderFormatter {} export class Sha256Js {} export const fstatSync = undefined, lstatSync = undefined;',
+        'export class ReadStream {} export class EndpointCache {} export class HeaderFormatter {} export class Sha256Js {} export const fstatSync = undefined, lstatSync = undefined, getInstanceMetadataRegion = async () => {};',
     }));
   },
 };
@@ -200,4 +202,13 @@ const versionOnly: Plugin = {
       const { version }: { readonly version: string } = JSON.parse(await readFile(path, 'utf8'));
       return { contents: JSON.stringify({ version }), loader: 'json' };
     }),
+};
+
+/** Removes the description of each Region from the SDK's list of partitions. No endpoint rule reads it. */
+const regionsOnly: Plugin = {
+  name: 'regions-only',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /[\\/]aws[\\/]partitions\.js$/ }, async ({ path }) => ({
+      contents: (await readFile(path, 'utf8')).replaceAll(/"?description"?: "[^"]*",?/g, ''),
+    })),
 };

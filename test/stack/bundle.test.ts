@@ -166,6 +166,7 @@ describe('the receive function', () => {
 
     const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
     expect(Buffer.byteLength(bundle)).toBeLessThanOrEqual(400 * 1024);
+    expect([bundle.includes('"af-south-1"'), bundle.includes('Cape Town')]).toEqual([true, false]);
     const presets = [...bundle.matchAll(/name:"([a-z0-9-]+)",scheme/g)].map(([, name]) => name);
     expect(presets.toSorted()).toEqual(['github', 'standard-webhooks', 'stripe']);
   });
@@ -176,7 +177,7 @@ describe('the receive function', () => {
     expect(files).toContain('lambda/adapters/environment-credentials.ts');
     expect(
       files.filter((file) =>
-        /credential-provider-(?!env)|client-sso|token-providers|client-s3|event-streams|HeaderFormatter|bowser|commander|\.(?:sample|api)\.ts$|^(?!lambda|node_modules|built-in:|unused:)/.test(
+        /credential-provider-(?!env)|client-sso|token-providers|client-s3|event-streams|HeaderFormatter|getInstanceMetadataRegion|bowser|commander|\.(?:sample|api)\.ts$|^(?!lambda|node_modules|built-in:|unused:)/.test(
           file,
         ),
       ),
