@@ -1,18 +1,21 @@
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
-import { printable, shellWord } from '../base/printable.ts';
+import { plural, printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
-import type { EventServices } from '../records/event-services.ts';
+import { type EventServices, requireHistory } from '../records/event-services.ts';
 import { splitKey, summaryOf } from '../records/event-summary.ts';
 import { isOwnSource } from '../records/find-event.ts';
 import { withConsumerStatus } from '../records/messages.ts';
+import { resolveTag } from '../records/resolve-tag.ts';
+import { describeOtherReader, findMatchingMessages } from '../records/unfinished-messages.ts';
 import { noteOtherQueues } from './parked-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
 
 /**
  * When no dead letter matched the selection, suggests `events retry` and `events park` for events that are still being
  * retried. For an ID, it also points to the event's parked messages, or else to the other dead-letter queues.
+ * For a tag, it points to the unfinished messages of its events.
  */
 export async function pointToWaiting(
   services: EventServices,
@@ -20,6 +23,11 @@ export async function pointToWaiting(
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
   if (choice.id !== undefined) await pointToMessages(services, choice, terminal);
+  else {
+    await pointToTagged(services, choice, terminal).catch((error: unknown) => {
+      if (!isExpectedError(error)) throw error;
+    });
+  }
   if (choice.queue !== 'events') return;
   const hint = await hintFor(services, choice).catch((error: unknown) => {
     // The hint is optional, so an error while building it must not fail the command.
@@ -27,6 +35,23 @@ export async function pointToWaiting(
     throw error;
   });
   if (hint !== undefined) terminal.note(services.history === undefined ? `${hint} Both need event history.` : hint);
+}
+
+async function pointToTagged(
+  services: EventServices,
+  { tag: given, queue }: DlqChoice,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  if (given === undefined || (await describeOtherReader(services)) !== undefined) return;
+  const tag = await resolveTag(requireHistory(services).history, given);
+  const messages = await findMatchingMessages(services, { tag }, 'attempted');
+  const parked = messages.filter(({ status }) => status === 'parked').length;
+  if (parked > 0 && queue !== 'outbox')
+    terminal.note(`Left out: ${plural(parked, 'parked outbox message')}. To select messages, add --queue outbox.`);
+  if (parked === messages.length) return;
+  const waiting = plural(messages.length - parked, 'waiting outbox message');
+  const park = suggest(`events park --messages --tag ${shellWord(tag)}`);
+  terminal.note(printable(`Left out: ${waiting}. To move messages to the DLQ, run: ${park}`));
 }
 
 async function pointToMessages(

@@ -11,13 +11,17 @@ import { indexedKeysOf } from '../records/unfinished-messages.ts';
 import { updateRecord } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 
+const ADD_IT_NOW = '. Add it now, because this tag selects nothing after the erasure';
+
 /** Where an event's data can remain after an erasure. */
 export const unerasableLocations = (isByTag: boolean, withInbox: boolean): readonly string[] => [
   ...(isByTag
     ? ["events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs"]
     : []),
   'history writes that are still queued. Repeat the command after a HistoryBacklog alarm',
-  ...(withInbox ? [] : ['results, steps and last errors in inbox rows, unless you add --inbox']),
+  ...(withInbox
+    ? []
+    : [`results, steps and last errors in inbox rows, unless you add --inbox${isByTag ? ADD_IT_NOW : ''}`]),
   "`serialize` and `order` keys, in the sequences table and PostgreSQL's oncehook_sequences table",
   "results and messages in PostgreSQL's oncehook_events table",
   `outbox messages, queue messages and their large bodies. Remove parked ones with: ${suggest('dlq discard --id ID --reason TEXT')}`,

@@ -1,12 +1,13 @@
 /** Tells an operator what is still unfinished, so that stopping or erasing a customer does not look complete. */
+import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type EventStatus, type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
 import { countOf, nameOf } from '../records/report.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
-import { findMessagesOf } from '../records/unfinished-messages.ts';
+import { findMessagesOf, type UnfinishedMessage } from '../records/unfinished-messages.ts';
 import { preview } from '../toolkit/bulk.ts';
 import { readForNote } from './select-messages.ts';
 
@@ -28,13 +29,13 @@ export async function noteUnparkable(
     terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
 }
 
-/** Names the unfinished events and messages of an erasure. It shows no error, which could quote erased data. */
+/** Names the unfinished events and messages of an erasure, and returns the messages. It shows no error, which could quote erased data. */
 export async function noteUnfinished(
   services: HistoryServices,
   events: readonly KnownEvent[],
   tag: string | undefined,
   terminal: Terminal,
-): Promise<void> {
+): Promise<readonly UnfinishedMessage[]> {
   const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
   const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
   if (unapplied.length > 0) {
@@ -45,7 +46,7 @@ export async function noteUnfinished(
   }
 
   const messages = await readForNote(services, () => findMessagesOf(services, events), terminal);
-  if (messages.length === 0) return;
+  if (messages.length === 0) return [];
   terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
   const byTag = tag === undefined ? undefined : `--tag ${shellWord(tag)}`;
@@ -57,4 +58,28 @@ export async function noteUnfinished(
   terminal.note(
     printable(`Then delete them with: ${suggest(`dlq discard --queue outbox ${byTag ?? '--id ID'} --reason TEXT`)}`),
   );
+  return messages;
+}
+
+/** Ends an erasure that has left messages unfinished. Its commands name each event, because the tags are gone. */
+export function noteStillUnfinished(
+  messages: readonly UnfinishedMessage[],
+  { reason, inbox }: { readonly reason: string; readonly inbox?: true },
+  terminal: Terminal,
+): void {
+  if (messages.length === 0) return;
+  terminal.note(
+    `Warning: erasing did not stop or delete ${plural(messages.length, 'outbox message')}, and --tag no longer selects the events. Run these commands:`,
+  );
+  const why = `--reason ${shellWord(reason)}`;
+  const keys = new Set(messages.map(({ id }) => eventOfMessage(id)).filter((key) => key !== ''));
+  const events = [...keys].map(splitKey);
+  const commands = [
+    ...events.map(({ source, eventId }) => suggest(`events park --messages ${why}`, source, eventId)),
+    ...messages.map(({ id }) => suggest(`dlq discard --queue outbox --id ${shellWord(id)} ${why}`)),
+    ...(inbox === true ? events : []).map(({ source, eventId }) =>
+      suggest(`events erase --inbox ${why}`, source, eventId),
+    ),
+  ];
+  for (const command of commands) terminal.note(printable(`  ${command}`));
 }

@@ -16,7 +16,7 @@ import { backfillEvent, planBackfill } from './backfill.ts';
 import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLine, selectionOf } from './bulk.ts';
 import { eraseEvent, eraseInboxData, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
-import { noteUnfinished } from './note-unfinished.ts';
+import { noteStillUnfinished, noteUnfinished } from './note-unfinished.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
 import { watchFilter } from './watch-filter.ts';
 
@@ -86,7 +86,8 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   terminal.note('Erasure cannot reach:');
   for (const location of unerasableLocations(options.tag !== undefined, withInbox)) terminal.note(`- ${location}`);
   preview(terminal, events, previewLine);
-  await noteUnfinished(services, await withTheirRepairs(services, [...siblings, ...found]), options.tag, terminal);
+  const withErased = await withTheirRepairs(services, [...siblings, ...found]);
+  const messages = await noteUnfinished(services, withErased, options.tag, terminal);
   if (events.length === 0) return EXIT.done;
   await confirm(
     terminal,
@@ -101,9 +102,9 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   };
   const candidates = events.map((event) => ({ event, skip: undefined }));
   const { code } = await actOnEvents({ kind: 'erased', act, total: events.length }, candidates, options, context);
-  if (left === 0) return code;
-  terminal.note(`Not erased: ${plural(left, 'inbox row')} of unfinished events or messages.`);
-  return EXIT.unexpected;
+  if (left > 0) terminal.note(`Not erased: ${plural(left, 'inbox row')} of unfinished events or messages.`);
+  noteStillUnfinished(messages, options, terminal);
+  return left === 0 ? code : EXIT.unexpected;
 }
 
 async function findFiltered(

@@ -1,5 +1,5 @@
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
-import { inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
+import { eventOfMessage, inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
 import { unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { asOriginal } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
@@ -11,7 +11,7 @@ import { pastedIdAdvice } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { type EventServices, requireHistory } from './event-services.ts';
-import { type KnownEvent, summaryOf } from './event-summary.ts';
+import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
 import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
 import { severalMatches } from './find-event.ts';
 import { nameOf } from './report.ts';
@@ -44,13 +44,21 @@ export async function findEvent(
   return undefined;
 }
 
+/** Names the event to pass, if `id` is the ID of one of its outbox messages. */
+async function messageIdAdvice(services: EventServices, id: string): Promise<string | undefined> {
+  if (!/^[^#]+#.+#\d+$/.test(id)) return undefined;
+  const name = splitKey(eventOfMessage(id));
+  if ((await findEvent(services, name.source, name.eventId)) === undefined) return undefined;
+  return `That is the ID of an outbox message. Pass its event instead: ${nameOf(name)}`;
+}
+
 /** Also accepts one part of a composite ID, other than the type. @throws UserError unless exactly one event matches. */
 export async function requireEvent(services: EventServices, source: string, eventId: string): Promise<KnownEvent> {
   const event = await findEvent(services, source, eventId);
   if (event !== undefined) return event;
   requireSourceName(services.deployment, source);
   const notFound = (hint: string) => new UserError(`Event "${printable(eventId)}" was not found. ${hint}`);
-  const advice = pastedIdAdvice(eventId);
+  const advice = pastedIdAdvice(eventId) ?? (await messageIdAdvice(services, eventId));
   if (advice !== undefined) throw notFound(advice);
 
   const { ids, isComplete } = await findByIdPart(services, eventId, { source, fallsBackToInbox: true });
@@ -78,7 +86,7 @@ export async function requireEventOfAnySource(services: EventServices, eventId: 
   let events = await findAll(sourceNames.map((source) => ({ source, eventId })));
   if (events.length === 0) {
     if (sourceNames.includes(eventId)) throw new UserError(`${eventId} is a source. Add the event's ID after it.`);
-    const advice = pastedIdAdvice(eventId);
+    const advice = pastedIdAdvice(eventId) ?? (await messageIdAdvice(services, eventId));
     if (advice !== undefined) throw notFound(advice);
     const { ids, isComplete } = await findByIdPart(services, eventId, { fallsBackToInbox: true });
     if (!isComplete) throw notFound('The search was too large to finish. Pass its source and its full ID.');

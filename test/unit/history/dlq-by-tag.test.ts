@@ -25,6 +25,23 @@ describe('dlq --tag', () => {
     expect(inQueue('outboxDlq')).toHaveLength(21);
   });
 
+  it("points to the tag's waiting messages, and then to their queue, if it selects nothing", async () => {
+    const { run, api, payAs, consume } = await aMailer();
+    api.fail();
+    await payAs('cus_a', 'a1');
+    await payAs('cus_b', 'b1');
+    await consume();
+    const discard = async (queue: string) =>
+      (await run(`dlq discard --queue ${queue} --tag cus_a --reason request --yes`)).notes;
+
+    const [, park] = /1 waiting outbox message.* npx oncehook (.*)/.exec(await discard('outbox')) ?? [];
+    await run(`${park} --yes`);
+
+    expect(await discard('events')).toContain('1 parked outbox message. To select messages, add --queue outbox.');
+    expect(await discard('outbox')).toContain('1 discarded');
+    expect(await discard('outbox')).not.toContain('Left out');
+  });
+
   it('selects nothing for an unknown tag, and is refused without history', async () => {
     const [{ run }, without] = [await parkedReceipts(), await aMailer({ isOff: true })];
 

@@ -31,6 +31,26 @@ describe('events erase', () => {
     }
   });
 
+  it('ends with commands that still stop a message after its tag has been erased', async () => {
+    const { run, api, pass, services } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
+    const after = notes.slice(notes.indexOf('1 event erased'));
+    for (const [, command] of after.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
+    api.recover();
+    await pass(10);
+
+    expect(api.sent).toEqual(['ledger#b1#1']);
+    expect(JSON.stringify(await services.inbox.read('outbox:#ledger#a1#1'))).not.toContain('503');
+  });
+
+  it('says before it asks that --inbox cannot be added to a tag afterward', async () => {
+    const { run } = await failedReceipts();
+
+    expect((await run('events erase --tag cus_a --reason request')).notes).toContain('--inbox. Add it now');
+    expect((await run('events erase a1 --reason request')).notes).not.toContain('Add it now');
+  });
+
   it('says that it cannot stop outbound webhooks', async () => {
     const { run, pay, deployment } = await aMailer();
     Object.assign(deployment, { hasDeliveries: true });
@@ -51,6 +71,14 @@ describe('events erase', () => {
       /yet: 1 event.*\n +queued +queued q1/,
     );
   });
+});
+
+it.each(['ledger#a1#1', 'ledger ledger#a1#1'])('events park --messages %s names the event to pass', async (name) => {
+  const { run } = await failedReceipts();
+
+  const { code, notes } = await run(`events park --messages ${name} --yes`);
+
+  expect([code, notes]).toEqual([1, expect.stringContaining('outbox message. Pass its event instead: ledger a1')]);
 });
 
 describe('events erase --inbox', () => {
