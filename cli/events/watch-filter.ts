@@ -55,14 +55,16 @@ export function watchFilter(
   return {
     filter: { ...filter, onRead },
     async explainNoMatch(terminal) {
+      const isFiltered = Object.values(filter).some((value) => value !== undefined);
       try {
-        if (seen.isEmpty() && Object.values(filter).some((value) => value !== undefined))
+        if (seen.isEmpty() && isFiltered)
           await searchHistory(services, { status, onRead })[Symbol.asyncIterator]().next();
       } catch (error) {
         // The values are only a hint, so an error while reading them must not change the exit code.
         if (!isExpectedError(error)) throw error;
       }
-      seen.explain(terminal);
+      if (status !== undefined && isFiltered && seen.isEmpty()) terminal.note(`No ${status} events match.`);
+      else seen.explain(terminal);
     },
   };
 }

@@ -40,6 +40,16 @@ describe('a filter that matches nothing', () => {
     expect(notes.split('\n')).toContain(`  ${values}`);
   });
 
+  it('does not deny that a tag exists if only the status excludes its events', async () => {
+    const h = await aHistory();
+    await h.deliver('e1');
+
+    const { notes } = await h.run('events park --tag cus_7 --yes');
+
+    expect(notes).toContain('No failed events match.');
+    expect(notes).not.toContain('Nothing matches');
+  });
+
   it('names the period that has events', async () => {
     const h = await aHistory();
     await h.deliver('e1');
