@@ -1,18 +1,24 @@
 /** Shows what `events repair` and `events replay` understood and selected, before they ask. */
 
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
-import { isRepairSource } from '../../lambda/core/repair.ts';
+import { isRepairSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
 import { isExpectedError } from '../base/expected-error.ts';
+import { groupBy } from '../base/group-by.ts';
 import type { Terminal } from '../base/ports.ts';
 import { printable } from '../base/printable.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type RecordedEvent, splitKey, typeOf } from '../records/event-summary.ts';
+import { type RecordedEvent, splitKey, summaryOf, typeOf } from '../records/event-summary.ts';
+import { findRepairs } from '../records/find-repairs.ts';
 import { countOf, nameOf } from '../records/report.ts';
 import { shownType } from '../records/shown-text.ts';
 import type { Explanation } from './bulk.ts';
 import { checkHistoryStart } from './history-start.ts';
+import { NO_PAYLOAD } from './select-applied.ts';
 import type { WatchedFilter } from './watch-filter.ts';
+
+/** How many events are checked for other repairs. They are the oldest, with which an interrupted repair has begun. */
+const MAX_SAMPLED = 1000;
 
 /** The selected events of one release and type. */
 interface Group {
@@ -25,6 +31,8 @@ interface Group {
 
 export interface SelectionKind {
   readonly verb: 'Repair' | 'Replay';
+  /** The name of the repair that will run. */
+  readonly repair?: string;
   /** Set if the operator named the events, so that none can be missing. */
   readonly isNamed?: boolean;
   /** A time that no selected application precedes, if that is known without a filter. */
@@ -32,13 +40,15 @@ export interface SelectionKind {
 }
 
 export function explainSelection(
-  { verb, isNamed, startsAt }: SelectionKind,
+  { verb, repair, isNamed, startsAt }: SelectionKind,
   services: HistoryServices,
   { filter, explainNoMatch }: WatchedFilter,
   terminal: Pick<Terminal, 'note'>,
 ): Explanation<RecordedEvent> {
   const groups = new Map<string, Group>();
   const counts = { done: 0, unfinished: 0, 'not checked': 0, 'left out': 0 };
+  const isUndo = isRepairSource(filter.source ?? '');
+  const sampled: string[] = [];
   let hasMatch = false;
   let firstAt: EpochMs | undefined;
 
@@ -55,7 +65,7 @@ export function explainSelection(
       const name = `${printable(release ?? 'unknown')}${isDeployed ? ' (deployed)' : ''}`;
       terminal.note(`  release ${name}, ${printable(type)}: ${countOf(count)}, applied ${periodOf(first, last)}`);
     }
-    if (verb === 'Repair' && ofDeployed > 0 && !isRepairSource(filter.source ?? '')) {
+    if (verb === 'Repair' && ofDeployed > 0 && !isUndo) {
       terminal.note(
         `Warning: the deployed release applied ${countOf(ofDeployed)} of this selection. If it has the fix, the repair changes events that are correct.`,
       );
@@ -69,6 +79,9 @@ export function explainSelection(
       // No filter lists these events, so each one is named.
       if (progress === 'not checked' && inbox !== undefined)
         terminal.note(`Not checked: ${nameOf(splitKey(record.key))}`);
+      if (repair !== undefined && skip === NO_PAYLOAD && record.erased !== undefined)
+        terminal.note(`Erased, so correct it in your own data: ${nameOf(splitKey(record.key))}`);
+      if (skip === undefined && sampled.length < MAX_SAMPLED) sampled.push(record.key);
       hasMatch ||= inbox !== undefined;
       const application = inbox?.row.application;
       if (!matchesApplication(application, filter) || application === undefined) return;
@@ -92,9 +105,12 @@ export function explainSelection(
         `Period (UTC, inclusive): applied ${periodOf(appliedAfter, appliedBefore)}, received ${periodOf(from, to)}.`,
       );
       if (groups.size > 0) await printGroups();
+      if (repair !== undefined && !isUndo) await noteOtherRepairs(services, repair, sampled, terminal);
       if (!hasMatch && isNamed !== true) {
         await explainNoMatch(terminal);
         if (verb === 'Replay') terminal.note('An event that has been replayed no longer matches.');
+        if (isUndo && filter.release !== undefined)
+          terminal.note('With this source, --release refers to the earlier repair, not its event. You can omit it.');
       }
       const parts = Object.entries(counts).filter(([progress, count]) => progress !== 'left out' || count > 0);
       terminal.note(`Before this run: ${parts.map(([progress, count]) => `${count} ${progress}`).join(', ')}.`);
@@ -103,6 +119,27 @@ export function explainSelection(
       return checkHistoryStart(services, { ...filter, appliedAfter: since }, firstAt, terminal);
     },
   };
+}
+
+/** Counts the repairs of other names that these events have, because an undo or a corrected repair depends on them. */
+async function noteOtherRepairs(
+  services: HistoryServices,
+  name: string,
+  keys: readonly string[],
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  const others = (await findRepairs(services, keys))
+    .map(summaryOf)
+    .filter(({ source, status }) => repairNameOf(source) !== name && status !== 'discarded');
+  if (others.length === 0) return;
+  terminal.note(
+    `Among the ${keys.length < MAX_SAMPLED ? '' : 'first '}${countOf(keys.length)} to repair, other repairs have run or are queued:`,
+  );
+  for (const [source, repairs] of groupBy(others, (each) => each.source)) {
+    const applied = repairs.filter(({ status }) => status === 'processed').length;
+    terminal.note(`  ${printable(source)}: ${applied} applied, ${repairs.length - applied} unfinished`);
+  }
+  terminal.note('This repair runs in addition to them. To undo one on only its own events, pass it as --source.');
 }
 
 function periodOf(first: EpochMs | undefined, last: EpochMs | undefined): string {

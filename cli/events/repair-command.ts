@@ -51,6 +51,8 @@ async function queueRepairs(
 ): Promise<ExitCode> {
   const isNamed = ids.length > 0;
   const earlier = isRepairSource(options.source ?? '') ? options.source : undefined;
+  if (earlier === undefined && options.source?.startsWith('repair:'))
+    throw new UserError('The source of a repair has the form repair:NAME:SOURCE. Nothing was changed.');
   if (!isNamed && earlier === undefined) requireApplicationFilter(options);
   const opened = await openCorrection(options, context);
   const { services, filter } = opened;
@@ -80,6 +82,7 @@ async function queueRepairs(
   return runCorrection(
     {
       verb: 'Repair',
+      repair: name,
       isNamed,
       startsAt,
       selection,

@@ -145,6 +145,7 @@ describe('events repair reports', () => {
 
     expect([code, printed]).toEqual([2, ['ledger b2  repair queued']]);
     expect(notes).toContain('Skipping 1 event: history has no payload');
+    expect(notes).toMatch(/Erased, so correct it in your own data: ledger b\d\n/);
   });
 
   it.each([REPAIR, 'events replay --source ledger --release bad --reason again --yes'])(

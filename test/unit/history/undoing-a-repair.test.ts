@@ -117,6 +117,29 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     expect([repaired, await h.balances(), h.parked()]).toMatchObject([{ b1: -79 }, { b1: 11 }, []]);
   });
 
+  it('is suggested before another repair runs on all events of the release', async () => {
+    const h = await aWrongRepair();
+
+    const { notes } = await h.run('events repair undo --source ledger --release bad');
+
+    expect(notes).toMatch(/other repairs.*\n {2}repair:tenfold:ledger: 1 applied, 1 unfinished\n.*as --source/);
+    for (const line of [REPAIR, 'events repair undo after'])
+      expect((await h.run(line)).notes).not.toContain('other repairs');
+  });
+
+  it("says why the events' own release matches nothing", async () => {
+    const h = await aWrongRepair();
+    await h.run(STOP);
+
+    expect((await h.run(`${UNDO} --release bad`)).notes).toContain('--release refers to the earlier repair');
+  });
+
+  it('gives the form of the source if its last part is missing', async () => {
+    const { code, notes } = await (await aWrongRepair()).run('events repair undo --source repair:tenfold --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('repair:NAME:SOURCE')]);
+  });
+
   it('changes nothing while a repair is unfinished and not stopped', async () => {
     const h = await aWrongRepair();
 
