@@ -1,4 +1,6 @@
+import { repairNameOf } from '../../lambda/core/repair.ts';
 import { printable } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import { asJsonLine } from '../records/report.ts';
 import { runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
@@ -38,9 +40,12 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
   }
 
   const counts = new Map<RedriveOutcome['kind'], number>([['redriven', 0]]);
+  const repairs = new Set<string>();
   let done = 0;
   const report = (deadLetter: DeadLetter, outcome: RedriveOutcome): void => {
     counts.set(outcome.kind, (counts.get(outcome.kind) ?? 0) + 1);
+    const repair = deadLetter.kind === 'event' ? repairNameOf(deadLetter.envelope.source) : undefined;
+    if (repair !== undefined && deadLetter.reason === 'stopped') repairs.add(repair);
     if (options.json === true) {
       const name =
         deadLetter.kind === 'event'
@@ -72,6 +77,12 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
     return 'finished';
   });
 
+  for (const name of repairs) {
+    if ((await (await deployment.sequences()).readRepairStop(name)) === undefined) continue;
+    terminal.note(
+      `The repair ${name} is stopped, so the worker parks it again. If it was stopped by mistake, run: ${suggest('events repair --resume', name)}`,
+    );
+  }
   if (missed !== undefined) terminal.note(missed);
   return counts.size === 1 && missed === undefined && result === 'finished' ? EXIT.done : EXIT.unexpected;
 }

@@ -67,6 +67,21 @@ describe('events repair --stop', () => {
     expect([await h.balances(), new Set(reasonsOf(h)), h.queued()]).toEqual([UNREPAIRED, new Set(['stopped']), []]);
   });
 
+  it('makes a redrive say that the repair is parked again, until it is resumed', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.run(STOP);
+    await h.workAll();
+
+    const stopped = await h.run('dlq redrive --all');
+    await h.workAll();
+    await h.run(RESUME);
+    const resumed = await h.run('dlq redrive --all');
+
+    expect(stopped.notes).toContain('The repair tenfold is stopped, so the worker parks it again');
+    expect([resumed.printed.length, resumed.notes.includes('is stopped')]).toEqual([2, false]);
+  });
+
   it('counts an attempt that is running, which may still commit', async () => {
     let said = '';
     const paid: Handler = async (event, work) => {
