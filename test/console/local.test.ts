@@ -356,7 +356,7 @@ it('leads from the waiting messages to their events, retries all of them and par
   await click(page, 'View their events');
   await expectIds(page).toBe('evt_out_2 evt_out_1');
   await audit(page, 'waiting-messages');
-  await click(page, 'Retry messages now');
+  await click(page, 'Retry messages');
   await click(page, 'Retry 2 messages');
   await expectText(page.getByRole('dialog')).toContain('Queued 2 of 2 messages');
   await click(page, 'Close');
@@ -367,6 +367,23 @@ it('leads from the waiting messages to their events, retries all of them and par
   await click(page, 'Park 1 message');
   await click(page, 'Close');
   await expectMain(page).toContain('Messages parked receipt.requested');
+});
+
+it("parks the failing messages of the customer that was searched for, and no other's", async () => {
+  const page = await open('events');
+  await search(page, 'evt_out_2');
+  await expectIds(page).toBe('evt_out_2');
+  await expectMain(page).not.toContain('Park messages');
+  for (const n of [3, 4]) await deliver(aws, `evt_out_${n}`, 'invoice.paid', `cus_outage_${n}`);
+
+  await search(page, 'cus_outage_3');
+  await click(page, 'Park messages');
+  await page.getByLabel('Reason').fill('deletion request');
+  await click(page, 'Park 1 message');
+
+  // The result stays open although a live update shows that no message has failed.
+  await expectMain(page).toContain('receipt.requested parked');
+  await expectText(page.getByRole('dialog')).toContain('Parked 1 of 1 message');
 });
 
 it('shows an event that threw RetryLater as waiting, with its reason and no error', async () => {

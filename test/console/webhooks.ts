@@ -50,9 +50,9 @@ export const sources = defineSources({
   github: { provider: github(), on: { push: countCommits } },
 });
 
-/** Postpones the receipts of the account `cus_outage`, and parks those of `cus_bounce` until it has a second entry. */
+/** Postpones the receipts of accounts that start with `cus_outage`, and parks those of `cus_bounce` until it has a second entry. */
 export const consumer = onceConsumer<{ account: string }>(async ({ payload: { account } }, work) => {
-  if (account === 'cus_outage') throw new RetryLater(600, 'the mail API is unavailable');
+  if (account.startsWith('cus_outage')) throw new RetryLater(600, 'the mail API is unavailable');
   if (account !== 'cus_bounce') return;
   const found = await work.get({ TableName: tables.accounts, Key: { accountId: account }, attributes: ['entries'] });
   if (found?.['entries'] === 1) throw new Permanent('the mail API rejected the address');

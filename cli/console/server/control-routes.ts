@@ -91,10 +91,11 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
 }
 
 /** The options with which a command selects the same waiting events. */
-function asOptions({ source, type, from, to }: EventFilter): string {
+function asOptions({ source, type, tag, from, to }: EventFilter): string {
   const values = {
     source,
     type,
+    tag,
     from: from === undefined ? undefined : toIso(from),
     to: to === undefined ? undefined : toIso(to),
   };

@@ -48,6 +48,7 @@ export const SEARCH = v.pipe(
       q: v.exactOptional(text),
       source: v.exactOptional(filter(parseName)),
       type: v.exactOptional(filter(parseType)),
+      tag: v.exactOptional(text),
       release: v.exactOptional(filter(parseName)),
       status: v.exactOptional(v.picklist(EVENT_STATUSES, `use one of ${EVENT_STATUSES.join(', ')}`)),
       messageStatus: v.exactOptional(v.picklist(MESSAGE_STATUSES, `use one of ${MESSAGE_STATUSES.join(', ')}`)),

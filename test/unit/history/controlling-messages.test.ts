@@ -328,6 +328,15 @@ describe('the console', () => {
     expect(api.sent).toEqual(['ledger#b1#1']);
   });
 
+  it("selects one tag's messages, and keeps the tag in its command", async () => {
+    const { call } = await anOutage();
+
+    expect(await call('waiting-messages/retry?messageStatus=failed&tag=cus_a')).toMatchObject({
+      ids: ['ledger#a1#1'],
+      commands: { retry: 'npx oncehook events retry --messages --tag cus_a' },
+    });
+  });
+
   it('retries only the messages that it was given, also without history', async () => {
     const { call, services } = await anOutage({ isOff: true });
     const isRequested = async (id: string) => (await services.inbox.read(`outbox:#${id}`))?.row.isRetryRequested;

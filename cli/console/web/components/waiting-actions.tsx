@@ -26,7 +26,7 @@ function Buttons({ session, suffix, isBusy = false, isForMessages = false, onCho
         Park{suffix}
       </button>
       <button type="button" class="primary" disabled={disabled} title={title} onClick={() => onChoose('retry')}>
-        Retry{suffix} now
+        {isForMessages ? `Retry${suffix}` : `Retry${suffix} now`}
       </button>
     </>
   );

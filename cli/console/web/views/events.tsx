@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { EventPage } from '../../../base/views.ts';
+import type { EventPage, EventRow } from '../../../base/views.ts';
 import { TAG_CAVEAT } from '../../../records/tag-caveat.ts';
 import { EventTable } from '../components/event-table.tsx';
 import { Filters } from '../components/filters.tsx';
@@ -8,9 +8,19 @@ import { PageHeading } from '../components/layout.tsx';
 import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
 import { AllWaitingButtons } from '../components/waiting-actions.tsx';
 import { plural, visible } from '../format.ts';
-import { withQuery } from '../request.ts';
+import { type Query, withQuery } from '../request.ts';
 import { href, navigate, type ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
+
+/** The filters of the buttons for all waiting events or messages. A search has them if it found a tag with a failed message. */
+function useWaitingFilters({ q, ...filters }: Query, events: readonly EventRow[]): Query | undefined {
+  // The tag is remembered, or a live update would close the buttons' dialog while it acts.
+  const failedTag = useRef<string | undefined>(undefined);
+  if (q === undefined) return (filters['messageStatus'] ?? filters['status']) === 'failed' ? filters : undefined;
+  const messages = events.flatMap((event) => (event.tags.includes(q) ? (event.messages ?? []) : []));
+  if (messages.some(({ status }) => status === 'failed')) failedTag.current = q;
+  return failedTag.current === q ? { ...filters, tag: q, messageStatus: 'failed' } : undefined;
+}
 
 export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
@@ -28,11 +38,10 @@ export function Events({ session, query }: ViewProps): VNode {
     navigate('events', { ...filters, cursor: page.data?.cursor });
   }
 
+  const waiting = useWaitingFilters(filters, page.data?.events ?? []);
   const actions = (
     <>
-      {(filters['messageStatus'] ?? filters['status']) === 'failed' && q === undefined && (
-        <AllWaitingButtons session={session} filters={filters} onDone={page.reload} />
-      )}
+      {waiting !== undefined && <AllWaitingButtons session={session} filters={waiting} onDone={page.reload} />}
       {isFiltered && <a href={href('events')}>Clear filters</a>}
       <button
         type="button"
