@@ -36,7 +36,7 @@ export type DeploymentTarget =
 export type Account = DeploymentTarget | (Remote & { readonly kind: 'region' });
 
 /**
- * @param stack `<stack>`, its ARN, or `<stack>/<receiver>`.
+ * @param stack A stack's name or ARN, optionally followed by `/<receiver>`.
  * @throws UserError when neither a stack nor a running emulator is available.
  */
 export function chooseDeploymentTarget(
@@ -45,7 +45,7 @@ export function chooseDeploymentTarget(
   state: LocalState | undefined,
 ): DeploymentTarget {
   if (stack !== undefined) {
-    const [, name = stack, receiver] = /^([A-Za-z0-9-]+)\/([A-Za-z0-9]*)$/.exec(stack) ?? [];
+    const [, name = stack, receiver] = /^((?:arn:[^/]+\/[^/]+\/)?[A-Za-z0-9-]+)\/([A-Za-z0-9]*)$/.exec(stack) ?? [];
     return { kind: 'stack', stack: name, receiver, region };
   }
   if (region !== undefined) throw new UserError('--region requires --stack NAME.');

@@ -53,6 +53,10 @@ describe('the deployment that a command targets', () => {
       'arn:aws:cloudformation:us-east-1:1:stack/Orders/id',
       { stack: 'arn:aws:cloudformation:us-east-1:1:stack/Orders/id' },
     ],
+    [
+      'arn:aws:cloudformation:us-east-1:1:stack/Orders/an-id/Webhooks',
+      { stack: 'arn:aws:cloudformation:us-east-1:1:stack/Orders/an-id', receiver: 'Webhooks' },
+    ],
   ])('is parsed from --stack %s', (stack, expected) => {
     expect(chooseDeploymentTarget(stack, undefined, undefined)).toEqual({ kind: 'stack', ...expected });
   });
