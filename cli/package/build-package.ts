@@ -53,6 +53,7 @@ const STACK_POLICY = {
 interface Additions {
   readonly Parameters: Fields;
   readonly Outputs?: Fields;
+  readonly Rules?: Fields;
 }
 
 const NESTED: Additions = {
@@ -72,6 +73,23 @@ const TOP_LEVEL: Additions = {
   },
   Outputs: { PackageTemplate: { Value: { Ref: 'PackageTemplate' }, Description: 'The package that is deployed' } },
 };
+
+/**
+ * Makes CloudFormation reject another account or Region than the stack's `env`, as `cdk deploy` does. The template's
+ * ARNs would be wrong there, and a stack of the same name may be another stage.
+ */
+function environmentRule({ account, region }: AppStack): Pick<Additions, 'Rules'> {
+  const Assertions = [
+    { what: 'account', Ref: 'AWS::AccountId', value: account },
+    { what: 'Region', Ref: 'AWS::Region', value: region },
+  ]
+    .filter(({ value }) => value !== undefined)
+    .map(({ what, Ref, value }) => ({
+      Assert: { 'Fn::Equals': [{ Ref }, value] },
+      AssertDescription: `This package was built for the ${what} ${value}.`,
+    }));
+  return Assertions.length === 0 ? {} : { Rules: { PackageEnvironment: { Assertions } } };
+}
 
 /** @throws UserError if an asset cannot be read, or the app already uses a logical ID that the package needs. */
 export function buildPackage(stack: AppStack): Package {
@@ -101,7 +119,7 @@ export function buildPackage(stack: AppStack): Package {
     return { name: add(bytes, '.template.json'), parameters: Object.keys(recordOf(template['Parameters'])) };
   }
 
-  const { name: template, parameters } = addTemplate(stack.template, TOP_LEVEL);
+  const { name: template, parameters } = addTemplate(stack.template, { ...TOP_LEVEL, ...environmentRule(stack) });
   const assets = [...new Set(names.values())].toSorted();
   const manifest: Manifest = {
     stack: stack.name,
@@ -129,16 +147,18 @@ function withoutBootstrap({ Parameters, Rules, ...template }: Fields): Fields {
   };
 }
 
-function withAdditions(template: Fields, { Parameters, Outputs }: Additions): Fields {
+function withAdditions(template: Fields, { Parameters, Outputs, Rules }: Additions): Fields {
   const section = (name: string): Fields => recordOf(template[name]);
   const taken = [
     ...Object.keys(Parameters).filter((id) => id in section('Parameters') || id in section('Resources')),
     ...Object.keys(Outputs ?? {}).filter((id) => id in section('Outputs')),
+    ...Object.keys(Rules ?? {}).filter((id) => id in section('Rules')),
   ];
   if (taken.length > 0) throw new UserError(`The package needs the logical ID ${taken[0]}. Rename it in your stack.`);
   return {
     ...template,
     Parameters: { ...Parameters, ...section('Parameters') },
     ...(Outputs !== undefined && { Outputs: { ...section('Outputs'), ...Outputs } }),
+    ...(Rules !== undefined && { Rules: { ...section('Rules'), ...Rules } }),
   };
 }

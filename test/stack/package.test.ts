@@ -16,6 +16,7 @@ import {
   App,
   CfnOutput,
   CfnParameter,
+  CfnRule,
   CliCredentialsStackSynthesizer,
   Fn,
   LegacyStackSynthesizer,
@@ -186,6 +187,25 @@ describe('a package', () => {
     expect(JSON.stringify(JSON.parse(text(inner)))).toContain(JSON.stringify({ S3Bucket: BUCKET, S3Key: archive }));
     expect(text(manifest().template) + text(inner)).not.toContain('hnb659fds');
     expect(noted).toEqual([expect.stringContaining('stack policy does not cover nested stacks')]);
+  });
+
+  it.each([
+    [{}, {}],
+    [{ region: ENV.region }, { 'AWS::Region': ENV.region }],
+    [ENV, { 'AWS::AccountId': ENV.account, 'AWS::Region': ENV.region }],
+  ])('makes CloudFormation reject a deployment outside the env %j', async (env, required) => {
+    const stack = aShop(anApp(), 'Shop', { env });
+    new CfnRule(stack, 'Own').addAssertion(Fn.conditionEquals('a', 'a'), 'Always true');
+
+    const { Own, PackageEnvironment } = (await pack(stack)).template().Rules;
+
+    expect(Own).toBeDefined();
+    expect(PackageEnvironment?.Assertions ?? []).toEqual(
+      Object.entries(required).map(([Ref, value]) => ({
+        Assert: { 'Fn::Equals': [{ Ref }, value] },
+        AssertDescription: expect.stringContaining(value),
+      })),
+    );
   });
 
   it('keeps the files of an earlier package in its folder', async () => {
