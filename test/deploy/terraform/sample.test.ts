@@ -40,6 +40,7 @@ const tofu = (args: string) =>
     HOME: folder,
     CHECKPOINT_DISABLE: '1',
     TF_INPUT: '0',
+    TF_VAR_stack: 'Webhooks',
     TF_VAR_asset_bucket: BUCKET,
   });
 
@@ -82,7 +83,7 @@ it("refuses another stage's package", async () => {
   const manifest = Buffer.from(JSON.stringify({ ...first.manifest, stack: 'Webhooks-live' }));
 
   await expect(apply({ ...first, files: { ...first.files, 'manifest.json': manifest } })).rejects.toThrow(
-    'prevent_destroy',
+    'The package is for Webhooks-live. Build it again for Webhooks.',
   );
 });
 
