@@ -24,7 +24,7 @@ export function buildFunctionEnvironment(
   instance: { readonly runtimeApi: string; readonly logStream: string; readonly credentials: SessionCredentials },
 ): Readonly<Record<string, string>> {
   const endpoints = Object.entries(around.endpoints)
-    .filter(([service]) => service !== 'events' || !keepsOwnEventBridge(spec))
+    .filter(([service]) => service !== 'events' || hasBusTarget(spec))
     .map(([service, url]) => [ENDPOINT_VARIABLES[service] ?? '', url]);
   const certificates = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
   return {
@@ -59,10 +59,9 @@ export function buildFunctionEnvironment(
   };
 }
 
-/** Whether the stack points the user's own EventBridge client elsewhere. A bus that is a target is always emulated. */
-const keepsOwnEventBridge = ({ environment }: FunctionSpec): boolean =>
-  (environment['AWS_ENDPOINT_URL_EVENTBRIDGE'] ?? environment['AWS_ENDPOINT_URL']) !== undefined &&
-  !Object.values(readTargetsConfig(environment)).some((target) => 'bus' in target);
+/** EventBridge is emulated only for `publish`. In other functions, the user's own client keeps its endpoint. */
+const hasBusTarget = ({ environment }: FunctionSpec): boolean =>
+  Object.values(readTargetsConfig(environment)).some((target) => 'bus' in target);
 
 const ENDPOINT_VARIABLES: Readonly<Record<string, string>> = {
   dynamodb: 'AWS_ENDPOINT_URL_DYNAMODB',

@@ -21,7 +21,8 @@ it('a function inherits NODE_EXTRA_CA_CERTS as an absolute path, and only if it 
 });
 
 it.each([
-  [{}, 'http://emulator'],
+  [{}, undefined],
+  [{ ONCEHOOK_TARGETS: '{"orders":{"bus":"arn"}}' }, 'http://emulator'],
   [{ AWS_ENDPOINT_URL_EVENTBRIDGE: 'http://own' }, 'http://own'],
   [{ AWS_ENDPOINT_URL: 'http://own' }, undefined],
   [{ AWS_ENDPOINT_URL_EVENTBRIDGE: 'http://own', ONCEHOOK_TARGETS: '{"orders":{"bus":"arn"}}' }, 'http://emulator'],
