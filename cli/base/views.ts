@@ -117,8 +117,10 @@ export interface Failure {
 }
 
 /** The outbox messages that an action on all of them would change. */
-export interface WaitingMessages extends Omit<WaitingEvents, 'events'> {
+export interface WaitingMessages extends Pick<WaitingEvents, 'isTruncated'> {
   readonly ids: readonly string[];
+  /** Missing with a filter by release, which the commands do not have. */
+  readonly commands?: WaitingEvents['commands'];
 }
 
 /** A message that an event emitted. */

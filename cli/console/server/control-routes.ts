@@ -56,6 +56,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
     app.get(`/waiting-messages/${command}`, async (c) => {
       const { messageStatus: _, ...filter } = filterOf(c.req.query());
       const selected = await selectOfFailed(command, await openMessages(command), filter);
+      if (filter.release !== undefined) return c.json<WaitingMessages>(selected);
       return c.json<WaitingMessages>({ ...selected, commands: commandsFor(`--messages ${asOptions(filter)}`) });
     });
   }

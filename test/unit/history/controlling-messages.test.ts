@@ -337,6 +337,12 @@ describe('the console', () => {
     });
   });
 
+  it('suggests no command for a release, because the command would select the messages of every release', async () => {
+    const { call } = await anOutage();
+
+    expect(await call('waiting-messages/park?messageStatus=failed&release=fixed')).not.toHaveProperty('commands');
+  });
+
   it('retries only the messages that it was given, also without history', async () => {
     const { call, services } = await anOutage({ isOff: true });
     const isRequested = async (id: string) => (await services.inbox.read(`outbox:#${id}`))?.row.isRetryRequested;

@@ -84,7 +84,7 @@ async function select(kind: 'retry' | 'park', filters: Query, isForMessages: boo
   const path = isForMessages ? `api/waiting-messages/${kind}` : 'api/waiting-events';
   const selected: WaitingEvents | WaitingMessages = await (await request(withQuery(path, filters), {})).json();
   const action: Action = 'ids' in selected ? messageAction(kind, selected.ids) : { kind, events: selected.events };
-  return { action, command: selected.commands[kind], isTruncated: selected.isTruncated };
+  return { action, command: selected.commands?.[kind], isTruncated: selected.isTruncated };
 }
 
 /** Retry and Park for all waiting events or messages that match the filters, not only those on the page. */
@@ -111,7 +111,10 @@ export function AllWaitingButtons({
       const { length } = action.events;
       if (length === 0) setState({ notice: `No waiting ${isForMessages ? 'messages' : 'events'} match.` });
       else if (!isTruncated) setState({ action });
-      else setState({ action, notice: `Only the oldest ${length} were selected. For all, run: ${command}` });
+      else {
+        const rest = command === undefined ? 'Repeat this for the rest.' : `For all, run: ${command}`;
+        setState({ action, notice: `Only the oldest ${length} were selected. ${rest}` });
+      }
     } catch (error) {
       setState({ notice: messageOf(error) });
     }
