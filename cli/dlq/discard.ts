@@ -137,6 +137,7 @@ export interface DiscardOptions extends ChoiceOptions {
   readonly reason: string;
   readonly by?: string;
   readonly possiblyApplied?: true;
+  readonly stopReplays?: true;
 }
 
 export async function discard(options: DiscardOptions, context: Context): Promise<ExitCode> {
@@ -147,7 +148,8 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const by = options.by ?? context.operatorName();
   requireAuditInfo({ by, reason });
   const { hold, ...services } = await openDlq(options, context, 'write');
-  const record = createRecordDiscard(services, { by, reason });
+  const stopsReplays = options.stopReplays === true;
+  const record = createRecordDiscard(services, { by, reason }, stopsReplays);
   const discarded: DeadLetter[] = [];
   const warnings = new Set<string>();
   let running = 0;
@@ -173,7 +175,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
       for (const warning of (await findHeldSequences(services, deadLetters)).values())
         terminal.note(`Warning: ${warning}`);
     }
-    preview(terminal, await findWaiting(services, deadLetters), (warning) => `Warning: ${warning}`);
+    preview(terminal, await findWaiting(services, deadLetters, stopsReplays), (warning) => `Warning: ${warning}`);
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };

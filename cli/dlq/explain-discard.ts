@@ -9,10 +9,11 @@ import { groupBy } from '../base/group-by.ts';
 import { printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import type { EventServices } from '../records/event-services.ts';
-import { statusOf } from '../records/event-summary.ts';
+import { splitKey, statusOf } from '../records/event-summary.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import type { DiscardResult } from './record-discard.ts';
 import { nameOf } from './report.ts';
+import { hasWaitingReplay, hasWaitingReplayCopy } from './waiting-replay.ts';
 
 export const RUNNING = 'skipped: an attempt is running, and may apply it. If that attempt fails, discard it again';
 
@@ -22,54 +23,68 @@ type Services = Pick<EventServices, 'inbox' | 'history'>;
  * Returns a warning for each event or message that is being retried, because its dead letter may look like a mere
  * leftover. A policy that does not cover the inbox gives no warning, and the discard then reports it.
  */
-export async function findWaiting(services: Services, deadLetters: readonly DeadLetter[]): Promise<readonly string[]> {
+export async function findWaiting(
+  services: Services,
+  deadLetters: readonly DeadLetter[],
+  stopsReplays: boolean,
+): Promise<readonly string[]> {
   const isBatch = (each: DeadLetter): boolean => each.kind === 'event' && each.envelope.itemIndex === 'all';
-  // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
-  const parked = deadLetters.filter((each) => each.reason !== 'receives' && !isBatch(each));
-  const byKey = new Map(
-    parked.flatMap((each) =>
-      rowKeysOf(each)
-        .slice(0, 1)
-        .map((key) => [key, each]),
-    ),
+  const entries = deadLetters.flatMap((each) =>
+    rowKeysOf(each)
+      .slice(0, isBatch(each) ? 0 : 1)
+      .map((key) => [key, each] as const),
   );
-  const entries = [...byKey];
-  const waiting: DeadLetter[] = [];
+  const warnings: string[] = [];
   try {
     for (let n = 0; n < entries.length; n += MAX_KEYS_AT_ONCE)
-      waiting.push(...(await selectWaiting(services, new Map(entries.slice(n, n + MAX_KEYS_AT_ONCE)))));
+      warnings.push(...(await describeWaiting(services, entries.slice(n, n + MAX_KEYS_AT_ONCE), stopsReplays)));
   } catch (error) {
     if (!isAccessDenied(error)) throw error;
   }
-  return waiting.map(
-    ({ identity }) => `${printable(identity)} is waiting for another attempt. The discard stops that too.`,
-  );
+  return [...new Set(warnings)];
 }
 
-async function selectWaiting(
+async function describeWaiting(
   { inbox, history }: Services,
-  byKey: ReadonlyMap<string, DeadLetter>,
-): Promise<readonly DeadLetter[]> {
-  const keys = [...byKey.keys()];
+  entries: readonly (readonly [string, DeadLetter])[],
+  stopsReplays: boolean,
+): Promise<readonly string[]> {
+  const keys = [...new Set(entries.map(([key]) => key))];
   const eventKeyOf = (each: DeadLetter): string => (each.kind === 'outbox' ? eventOfMessage(each.name.id) : '');
-  const eventKeys = [...new Set([...byKey.values()].map(eventKeyOf))].filter((key) => key !== '');
+  const eventKeys = [...new Set(entries.map(([, each]) => eventKeyOf(each)))].filter((key) => key !== '');
   const [rows, records, events] = await Promise.all([
     inbox.readMany(keys),
     history?.readMany(keys),
     eventKeys.length === 0 ? undefined : inbox.readMany(eventKeys),
   ]);
-  return [...byKey].flatMap(([key, each]) => {
+  return entries.flatMap(([key, each]) => {
     const listed = rows.get(key);
     if (listed?.kind !== 'row') return [];
     const { row } = listed.record;
     if (row.hold !== undefined) return [];
-    // A parked message's row does not change until the copy that a replay has emitted is attempted.
-    const event = events?.get(eventKeyOf(each));
-    const appliedAt = event?.kind === 'row' ? (event.record.row.application?.at ?? 0) : 0;
-    const isReplayed = row.status === 'parked' && appliedAt > (row.failedAt ?? row.receivedAt);
-    const status = statusOf({ record: records?.get(key), inbox: listed.record });
-    return isReplayed || ['failed', 'cleared', 'queued'].includes(status) ? each : [];
+    const name = printable(each.identity);
+    const [event, record] = [events?.get(eventKeyOf(each)), records?.get(key)];
+    const isReplayed =
+      each.kind === 'outbox'
+        ? hasWaitingReplayCopy(each, row, event?.kind === 'row' ? event.record.row : undefined)
+        : hasWaitingReplay(each, row, record);
+    if (isReplayed && !stopsReplays)
+      return `${name} was replayed or cleared, and the discard does not stop that replay. To stop it, add --stop-replays.`;
+    // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
+    const isRetried =
+      each.reason !== 'receives' &&
+      ['failed', 'cleared', 'queued'].includes(statusOf({ record, inbox: listed.record }));
+    return isReplayed || isRetried ? `${name} is waiting for another attempt. The discard stops that too.` : [];
   });
+}
+
+/** The dead letter is gone, so another discard would find nothing until the replay has been parked. */
+function howToStopReplay(deadLetter: DeadLetter): string {
+  const isMessage = deadLetter.kind === 'outbox';
+  const { source, eventId } = splitKey(isMessage ? eventOfMessage(deadLetter.name.id) : deadLetter.identity);
+  return isMessage
+    ? `To stop the event's messages, run: ${suggest('events park --messages --reason TEXT', source, eventId)}`
+    : `If an attempt fails, you can stop its retries with: ${suggest('events park --reason TEXT', source, eventId)}`;
 }
 
 /** Says what a discard did not achieve, if anything. */
@@ -78,6 +93,8 @@ export function warningOf(deadLetter: DeadLetter, result: DiscardResult | undefi
   switch (result?.kind) {
     case 'finished':
       return `${name} had already finished. Only its dead letter was deleted.`;
+    case 'replayed':
+      return `${name}: only its dead letter was deleted, and its replay was not stopped. ${printable(howToStopReplay(deadLetter))}`;
     case 'just-parked':
       return `${name} was stopped, but it has just got a dead letter. Discard it again to delete that.`;
     case 'not-stopped':

@@ -7,7 +7,8 @@
  */
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
-import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { once } from '../../lambda/core/once.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
@@ -15,6 +16,7 @@ import type { EventServices } from '../records/event-services.ts';
 import { updateRecord } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 import { type DeadLetter, isHeld } from './read-dead-letter.ts';
+import { hasWaitingReplay, hasWaitingReplayCopy } from './waiting-replay.ts';
 
 export type DiscardResult =
   /** No waiting copy will be applied. */
@@ -23,6 +25,8 @@ export type DiscardResult =
   | { readonly kind: 'just-parked' }
   /** It had already been applied or superseded, so the dead letter was only a leftover. */
   | { readonly kind: 'finished' }
+  /** A newer replay is waiting, so only the dead letter is deleted. */
+  | { readonly kind: 'replayed' }
   /** Only the dead letter is deleted. `why` completes a sentence whose subject is the dead letter. */
   | { readonly kind: 'not-stopped'; readonly why: string; readonly error?: string }
   /** Nothing was changed, and the dead letter must stay. */
@@ -44,14 +48,22 @@ const MAX_ROUNDS = 3;
 export function createRecordDiscard(
   services: Services,
   decision: AuditInfo,
+  stopsReplays = false,
 ): (deadLetter: DeadLetter) => Promise<DiscardResult | undefined> {
   const describeWorker = once(async () => (await services.deployment.worker()).describe(2));
 
-  async function discardMessage({ rowKey, createdAt, message }: DeadLetterOf<'outbox'>): Promise<DiscardResult> {
+  async function discardMessage(deadLetter: DeadLetterOf<'outbox'>): Promise<DiscardResult> {
+    const { rowKey, createdAt, message, name } = deadLetter;
     // Only a stack of this release has holds. The consumer of an earlier one would ignore the discard.
     if (!isHeld(message) && !(await describeWorker()).hasControl)
       return { kind: 'not-stopped', why: 'belongs to a stack of an earlier release' };
     const action = { at: services.clock.now(), ...decision };
+    // The time is taken first, so that the discard does not cover a replay that starts after this check.
+    if (!stopsReplays && !isHeld(message)) {
+      const row = (await services.inbox.read(rowKey))?.row;
+      const event = (await services.inbox.read(eventOfMessage(name.id)))?.row;
+      if (row !== undefined && hasWaitingReplayCopy(deadLetter, row, event)) return { kind: 'replayed' };
+    }
     const { found } = await services.inbox.messages.discard(rowKey, action, createdAt);
     if (found === 'running' || found === 'finished') return { kind: found };
     if (found === 'no-row') return NO_ROW;
@@ -59,7 +71,7 @@ export function createRecordDiscard(
   }
 
   return async (deadLetter) => {
-    if (deadLetter.kind === 'event') return discardEvent(services, deadLetter, decision);
+    if (deadLetter.kind === 'event') return discardEvent(services, deadLetter, decision, stopsReplays);
     if (deadLetter.kind === 'unreadable' || deadLetter.target !== undefined) return undefined;
     // A held message has no dead letter to delete, so its discard is nothing without the write.
     return isHeld(deadLetter.message) ? discardMessage(deadLetter) : discardMessage(deadLetter).catch(asNotStopped);
@@ -68,21 +80,25 @@ export function createRecordDiscard(
 
 async function discardEvent(
   services: Services,
-  { identity, envelope }: DeadLetterOf<'event'>,
+  deadLetter: DeadLetterOf<'event'>,
   decision: AuditInfo,
+  stopsReplays: boolean,
 ): Promise<DiscardResult> {
+  const { identity, envelope } = deadLetter;
   const { history, inbox, clock } = services;
   // A discard applies to the deliveries received up to its timestamp. The timestamp must therefore not precede this
   // delivery, even if this machine's clock is slow.
   const at = epochMs(Math.max(envelope.receivedAt, clock.now()));
+  const known = envelope.itemIndex === 'all' ? undefined : await history?.read(identity);
+  const isReplayed = (row: InboxRow): boolean => !stopsReplays && hasWaitingReplay(deadLetter, row, known);
   // A batch's row says nothing about its entries, which a later copy of the batch must still queue.
   const result =
     envelope.itemIndex === 'all'
       ? ({ kind: 'not-stopped', why: 'is a whole batch' } as const)
-      : await discardRow(services, (await history?.read(identity))?.rowKey ?? identity, at, decision).catch(
-          asNotStopped,
-        );
+      : await discardRow(services, known?.rowKey ?? identity, at, decision, isReplayed).catch(asNotStopped);
   if (history === undefined || result.kind === 'running') return result;
+  // A record that is still parked belongs to an event that was only cleared. History would list it as a dead letter.
+  if (result.kind === 'replayed' && (await history.read(identity))?.state !== 'parked') return result;
 
   await updateRecord(history, newRecord(identity, envelope, TOMBSTONE_DAYS), async (record) => {
     const row = (await inbox.read(record.rowKey ?? record.key))?.row;
@@ -98,11 +114,13 @@ async function discardRow(
   key: string,
   at: EpochMs,
   decision: AuditInfo,
+  isReplayed: (row: InboxRow) => boolean,
 ): Promise<DiscardResult> {
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const row = (await inbox.read(key))?.row;
     if (row === undefined || row.markerOf !== undefined) return NO_ROW;
     if (isFinished(row)) return { kind: 'finished' };
+    if (isReplayed(row)) return { kind: 'replayed' };
     if (row.status === 'claimed' && (row.leaseUntil ?? 0) > clock.now()) break;
     const latest = epochMs(Math.max(at, row.failedAt ?? 0, row.discard?.at ?? 0));
     if (await inbox.discard(row, { at: latest, ...decision })) return { kind: 'stopped' };

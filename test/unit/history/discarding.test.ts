@@ -11,6 +11,7 @@ import { aBadRelease, credit } from './a-bad-release.ts';
 import { aHistory } from './a-history.ts';
 import { anOutage } from './an-outage.ts';
 
+const REPLAY = 'events replay app e1 --reason again --yes';
 const DISCARD = 'dlq discard --id e1 --reason unwanted --by ada --yes';
 
 /** The event `e1` was parked a minute ago, and the cause has been fixed. */
@@ -94,12 +95,61 @@ describe('dlq discard', () => {
     expect(await stack.row('e1')).toMatchObject({ status: 'parked', nextAttemptAt: undefined });
   });
 
-  it('stops the replay of a cleared event', async () => {
+  it.each(['queued', 'failed', 'running'])('leaves a newer replay that is %s, and says so', async (state) => {
     const stack = await aParkedEvent();
-    await stack.run('events replay app e1 --reason again --yes');
+    await stack.run(REPLAY);
+    const results: unknown[] = [];
+    const discard = async () => void results.push(await stack.run(DISCARD));
+    if (state === 'failed') {
+      stack.route.error = new Error('down');
+      await stack.workAll();
+      stack.route.error = undefined;
+    }
+
+    if (state === 'running') stack.route.during = discard;
+    else await discard();
+    await stack.drain();
+
+    const notes = expect.stringMatching(/add --stop-replays.*replay was not stopped.*events park app e1/s);
+    expect(results).toMatchObject([{ code: 0, notes }]);
+    expect([await stack.applied(), stack.parked()]).toEqual([{ e1: 1 }, []]);
+  });
+
+  it('leaves a replay that starts just before its write, which can be redriven if it is parked', async () => {
+    const stack = await aParkedEvent();
+    const { inbox } = stack.services;
+    const discard: typeof inbox.discard = async (...args) => {
+      await stack.run(REPLAY);
+      return inbox.discard(...args);
+    };
+
+    await discardEvents({ ...stack.services, inbox: { ...inbox, discard } }, ['app#e1'], { by: 'ada', reason: 'old' });
+    stack.route.error = new Permanent('no such plan');
+    await stack.workAll();
+    stack.route.error = undefined;
+    stack.clock.advance(1000);
+    await stack.run('dlq redrive --all');
+    await stack.drain();
+
+    expect(await stack.applied()).toEqual({ e1: 1 });
+  });
+
+  it('discards an event whose replay was parked too', async () => {
+    const stack = await aParkedEvent();
+    await stack.run(REPLAY);
+    stack.route.error = new Permanent('no such plan');
+    await stack.workAll();
+
+    expect((await stack.run(DISCARD)).notes).not.toContain('replay');
+    expect(await stack.row('e1')).toMatchObject({ discard: { isCurrent: true } });
+  });
+
+  it('stops a replay with --stop-replays', async () => {
+    const stack = await aParkedEvent();
+    await stack.run(REPLAY);
     expect((await stack.row('e1')).status).toBe('cleared');
 
-    await stack.run(DISCARD);
+    await stack.run(DISCARD, '--stop-replays');
     await stack.drain();
 
     expect(await stack.applied()).toEqual({});

@@ -49,7 +49,41 @@ it.each([
   for (const line of lines) await run(line);
   await workAll();
 
-  expect((await run(DISCARD)).notes.includes('The discard stops that too')).toBe(isWarned);
+  expect((await run(`${DISCARD} --stop-replays`)).notes.includes('The discard stops that too')).toBe(isWarned);
+});
+
+it.each([
+  ['is waiting', 0, '', ['ledger#a1#1']],
+  ['has failed', 1, '', ['ledger#a1#1']],
+  ['is waiting, with --stop-replays', 0, ' --stop-replays', []],
+])("a discard of the old dead letter while a replay's message %s", async (_, minutes, flag, sent) => {
+  const { run, workAll, pass, api, clock, inQueue } = await aParkedReceipt();
+  api.fail();
+  await run(REPLAY);
+  await workAll();
+  await pass(minutes);
+  api.recover();
+  clock.advance(1000);
+
+  const { code, notes } = await run(`${DISCARD}${flag}`);
+  await pass(10);
+
+  expect([code, inQueue('outboxDlq'), api.sent]).toEqual([0, [], sent]);
+  expect(notes.includes('events park ledger a1 --messages')).toBe(flag === '');
+});
+
+it("the suggested park stops a replay's message that a discard has left", async () => {
+  const { run, workAll, pass, api, clock } = await aParkedReceipt();
+  api.recover();
+  await run(REPLAY);
+  await workAll();
+  clock.advance(1000);
+  await run(DISCARD);
+
+  await run('events park ledger a1 --messages --reason TEXT --yes');
+  await pass(10);
+
+  expect(api.sent).toEqual([]);
 });
 
 it('a discard with --possibly-applied needs no access to the inbox', async () => {

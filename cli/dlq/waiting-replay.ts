@@ -1,0 +1,26 @@
+/**
+ * Tells whether an operator has replayed an event since a dead letter was written. That dead letter is then a leftover,
+ * and its discard must not stop the replay. `inbox clear` counts too: it is the first step of a replay, and the only one
+ * when the provider resends the event.
+ */
+import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
+import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import type { DeadLetter } from './read-dead-letter.ts';
+
+export function hasWaitingReplay({ message }: DeadLetter, row: InboxRow, record: HistoryRecord | undefined): boolean {
+  const clearedAt = row.clears?.at(-1)?.at;
+  if (clearedAt === undefined || isFinished(row) || row.status === 'parked') return false;
+  // The second test holds even if the operator's clock is slow.
+  return clearedAt >= (message.sentAt ?? 0) || (row.status === 'cleared' && record?.state === 'queued');
+}
+
+/** The same for an outbox message, which the replay of `event` emits again under the same ID. */
+export function hasWaitingReplayCopy(deadLetter: DeadLetter, row: InboxRow, event: InboxRow | undefined): boolean {
+  const clearedAt = event?.clears?.at(-1)?.at;
+  if (deadLetter.kind !== 'outbox' || event === undefined || clearedAt === undefined) return false;
+  if (isFinished(row) || row.hold !== undefined || event.status === 'parked') return false;
+  if (row.status !== 'parked') return clearedAt >= (deadLetter.createdAt ?? 0);
+  // A parked row does not change until the replay's copy is attempted. A later park or discard has stopped that copy.
+  const stoppedAt = Math.max(row.failedAt ?? row.receivedAt, row.operatorPark?.at ?? 0, row.discardedUpTo ?? 0);
+  return Math.max(clearedAt, event.application?.at ?? 0) > stoppedAt;
+}
