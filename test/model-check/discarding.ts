@@ -51,7 +51,7 @@ export const DISCARD_SCENARIOS: readonly Scenario[] = [
   scenario(
     'a discard against a waiting redrive',
     [discard, worker],
-    [...PARKED, spareOf(config.eventsDlqUrl), redrive(config, 'events')],
+    [...PARKED, redrive(config, 'events'), spareOf(config.eventsQueueUrl)],
   ),
   scenario('a discard against a commit', [worker, hastyDiscard], [queued('credit'), spareOf(config.eventsQueueUrl)]),
 ];
