@@ -86,6 +86,18 @@ it("the suggested park stops a replay's message that a discard has left", async 
   expect(api.sent).toEqual([]);
 });
 
+it('a replay restores a message that was discarded by mistake', async () => {
+  const { run, pass, api, clock } = await aParkedReceipt();
+  api.recover();
+  await run(DISCARD);
+  clock.advance(1000);
+
+  await run(REPLAY);
+  await pass(1);
+
+  expect(api.sent).toEqual(['ledger#a1#1']);
+});
+
 it('a discard with --possibly-applied needs no access to the inbox', async () => {
   const { run, stage, inQueue } = await aParkedReceipt();
   stage.intercept(() => ({ before: Object.assign(new Error('denied'), { name: 'AccessDeniedException' }) }));
