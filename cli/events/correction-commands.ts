@@ -102,7 +102,7 @@ async function replayMany(decision: AuditInfo, options: CorrectionOptions, conte
 
 const writesRepeat = (): readonly string[] => [
   'These events were APPLIED. Every write that they made will be made AGAIN, so a credit or an insert is doubled.',
-  'Steps keep their idempotency keys and messages their IDs, so corrected ones are dropped as duplicates. A route gets a new Idempotency-Key.',
+  'Steps keep their idempotency keys and messages their IDs, so corrected ones are dropped as duplicates. A route gets a new Idempotency-Key, and every target of publish a new key.',
   `A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: ${suggest('events repair --release RELEASE', 'NAME')}`,
 ];
 
