@@ -131,14 +131,17 @@ function filterOf(query: unknown) {
   throw new HTTPException(400, { message: 'Select waiting events with filters, not with a search.' });
 }
 
-/** Selects the unfinished messages of the matching events that have a failed one. */
+/**
+ * Selects the unfinished messages of the matching events that have a failed one. A park by tag covers every event with
+ * that tag, because it must stop all of a customer's messages.
+ */
 async function selectOfFailed(
   command: MessageCommand,
   services: EventServices,
   filter: EventFilter,
 ): Promise<Omit<WaitingMessages, 'commands'>> {
   const failed = (await findMatchingMessages(services, filter, 'attempted')).filter(
-    ({ status }) => status === 'failed',
+    ({ status }) => status === 'failed' || (status === 'emitted' && command === 'park' && filter.tag !== undefined),
   );
   const first = failed.slice(0, MAX_SELECTED).map(({ id }) => id);
   const now = services.clock.now();

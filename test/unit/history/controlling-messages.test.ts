@@ -337,6 +337,15 @@ describe('the console', () => {
     });
   });
 
+  it("parks a tag's messages also of an event that has had no attempt at any", async () => {
+    const { call, payAs } = await anOutage();
+    await payAs('cus_a', 'a2');
+
+    const { ids } = await call('waiting-messages/park?messageStatus=failed&tag=cus_a');
+
+    expect(ids.toSorted()).toEqual(['ledger#a1#1', 'ledger#a2#1']);
+  });
+
   it('suggests no command for a release, because the command would select the messages of every release', async () => {
     const { call } = await anOutage();
 
