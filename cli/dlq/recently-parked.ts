@@ -5,12 +5,14 @@ import type { DeadLetter } from './read-dead-letter.ts';
 const MAX_CLOCK_SKEW = seconds(900);
 
 /**
- * Whether a message was certainly parked before this redrive run received the message `redriven`. The run began at
- * `startedAt`. The comparison allows for clock skew between this machine and SQS.
+ * Whether a message was certainly parked before this redrive run received another, which was first received at
+ * `receivedAt`. The run began at `startedAt`. The comparison allows for clock skew between this machine and SQS.
  */
-export const wasParkedBefore = ({ message }: DeadLetter, redriven: DeadLetter, startedAt: EpochMs): boolean =>
-  message.sentAt !== undefined &&
-  message.sentAt < Math.max(redriven.message.firstReceivedAt ?? 0, startedAt - MAX_CLOCK_SKEW);
+export const wasParkedBefore = (
+  { message }: DeadLetter,
+  receivedAt: EpochMs | undefined,
+  startedAt: EpochMs,
+): boolean => message.sentAt !== undefined && message.sentAt < Math.max(receivedAt ?? 0, startedAt - MAX_CLOCK_SKEW);
 
 /**
  * Returns a function that says whether a message may have been parked after a redrive began. Call that function for

@@ -18,8 +18,8 @@ import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { fairGroupOf } from '../../lambda/core/queue/fair-group.ts';
 import { forRedrive } from '../../lambda/core/queue/wait-state.ts';
-import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
-import { epochMs } from '../../lambda/core/time.ts';
+import { correctedToken, isRepairSource, originalSource } from '../../lambda/core/repair.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -68,7 +68,8 @@ export async function redriveDeadLetters(
   const { max = MAX_MESSAGES, rate } = options;
   const atOnce = rate === undefined ? AT_ONCE : Math.ceil(rate / PACED_GROUPS_PER_SECOND);
   const redriven = new Set<string>();
-  const decisions = new Map<string, { readonly by: DeadLetter; readonly outcome: Promise<RedriveOutcome> }>();
+  // It has an entry for each redriven message, so it must not keep their payloads.
+  const decisions = new Map<string, { readonly at: EpochMs | undefined; readonly outcome: Promise<RedriveOutcome> }>();
   const startedAt = deps.clock.now();
   const isRecent = createRecentCheck(startedAt);
   let sent = 0;
@@ -77,14 +78,14 @@ export async function redriveDeadLetters(
     if (deadLetter.kind === 'unreadable') return { kind: 'unreadable', problem: deadLetter.problem };
     const copyKey = copyKeyOf(deadLetter);
     const decision = decisions.get(copyKey);
-    if (decision !== undefined && wasParkedBefore(deadLetter, decision.by, startedAt))
+    if (decision !== undefined && wasParkedBefore(deadLetter, decision.at, startedAt))
       return removeDuplicate(held, deadLetter, await decision.outcome);
     if (redriven.has(deadLetter.identity)) return { kind: 'again' };
     if (isRecent(deadLetter) && isOverridden(deadLetter, options)) return { kind: 'recent' };
     redriven.add(deadLetter.identity);
     const sending =
       deadLetter.kind === 'event' ? sendEvent(deps, deadLetter, options) : sendMessage(deps, deadLetter, options);
-    decisions.set(copyKey, { by: deadLetter, outcome: sending });
+    decisions.set(copyKey, { at: deadLetter.message.firstReceivedAt, outcome: sending });
     const outcome = await sending;
     if (outcome.kind === 'redriven') {
       sent += 1;
@@ -228,8 +229,12 @@ const PACED_GROUPS_PER_SECOND = 5;
  */
 function copyKeyOf(deadLetter: Readable): string {
   if (deadLetter.reason === 'unconfirmed') return deadLetter.identity;
-  const payload = deadLetter.kind === 'event' ? deadLetter.envelope.body : deadLetter.message.body;
-  return sha256Hex(JSON.stringify([deadLetter.identity, payload]));
+  // Two messages of one repair can correct different applications of its event.
+  const content =
+    deadLetter.kind === 'event'
+      ? [deadLetter.envelope.body, correctedToken(deadLetter.envelope)]
+      : deadLetter.message.body;
+  return sha256Hex(JSON.stringify([deadLetter.identity, content]));
 }
 
 /** Deletes a duplicate once the first dead letter has been redriven. If it stayed, discarding it would stop that redrive. */

@@ -317,8 +317,6 @@ it.each([
     const deadLetter = (message: object): DeadLetter => Object({ message });
     const startedOnFastClock = epochMs(1000 + seconds(900));
 
-    expect(wasParkedBefore(deadLetter({ sentAt }), deadLetter({ firstReceivedAt: 1000 }), startedOnFastClock)).toBe(
-      isDeleted,
-    );
+    expect(wasParkedBefore(deadLetter({ sentAt }), epochMs(1000), startedOnFastClock)).toBe(isDeleted);
   },
 );

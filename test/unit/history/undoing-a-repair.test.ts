@@ -1,7 +1,7 @@
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { days, epochMs, hours, toIso } from '../../../lambda/core/time.ts';
-import type { Handler } from '../../../lambda/oncehook.ts';
+import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { aBadRelease, credit } from './a-bad-release.ts';
 
@@ -138,6 +138,23 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     const { code, notes } = await (await aWrongRepair()).run('events repair undo --source repair:tenfold --yes');
 
     expect([code, notes]).toEqual([1, expect.stringContaining('repair:NAME:SOURCE')]);
+  });
+
+  it('does not delete the dead letter of a repair as a duplicate of one that a replay had replaced', async () => {
+    const h = await aBadRelease(repairsWith(() => Promise.reject(new Permanent('not yet'))));
+    await h.run(`${REPAIR} --limit 1`);
+    await h.run('events replay ledger b1 --reason again --yes');
+    await h.workAll();
+    await h.run('inbox clear repair:tenfold:ledger b1 --reason needed --yes');
+    h.clock.advance(1000);
+    await h.run('events repair tenfold b1 --yes');
+    await h.workAll();
+    h.clock.advance(1000);
+    const before = h.parked().length;
+
+    await h.run('dlq redrive --source repair:tenfold:ledger');
+
+    expect([before, h.parked().length]).toEqual([2, 1]);
   });
 
   it('changes nothing while a repair is unfinished and not stopped', async () => {
