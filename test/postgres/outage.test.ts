@@ -70,17 +70,17 @@ it('an outage of over a day parks the event and the message as possibly applied,
   expect(await outage.totals()).toEqual([2, 2]);
 });
 
-/** Holds the message of the first event, ten minutes after the start. */
-function holdMessage({ stage }: Awaited<ReturnType<typeof startOutage>>) {
+/** Holds the message of the first event, this long after the start. */
+function holdMessage({ stage }: Awaited<ReturnType<typeof startOutage>>, afterMs: number) {
   const messages = createOperatorMessages({ client: stage.client, table: TABLES.inbox, isLocal: true });
-  const action = { at: plus(T0, 600_000), by: 'ada', reason: 'wrong amount' };
+  const action = { at: plus(T0, afterMs), by: 'ada', reason: 'wrong amount' };
   return messages.hold({ id: 'shop#evt_0#1', topic: 'receipt', createdAt: T0 }, action, 'forever');
 }
 
 it('a message that is held before its first attempt is parked after an outage, and a redrive applies it once', async () => {
   const outage = await startOutage(1);
 
-  expect(await holdMessage(outage)).toEqual({ isChanged: true, found: 'no-row' });
+  expect(await holdMessage(outage, 0)).toEqual({ isChanged: true, found: 'no-row' });
   await outage.runFor(1);
   await servers().start();
   await outage.runFor(2);
@@ -100,7 +100,7 @@ it('a held message that SQL has already committed is marked as processed instead
   await outage.runFor(0.25);
   outage.stage.intercept(undefined);
 
-  expect(await holdMessage(outage)).toEqual({ isChanged: true, found: 'waiting' });
+  expect(await holdMessage(outage, 600_000)).toEqual({ isChanged: true, found: 'waiting' });
   await outage.runFor(2);
 
   expect([outage.parked(), await outage.pending(), await outage.totals()]).toEqual([[], 0, [2, 2]]);
