@@ -123,7 +123,7 @@ export async function requireNotApplied(
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     for (const [key, listed] of await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))) {
       if (listed.kind !== 'row' || !isPossiblyApplied(listed.record.row)) continue;
-      if (listed.record.row.isDiscarded === true) continue;
+      if (listed.record.row.discard?.isCurrent === true) continue;
       if (!hasCapability(listed.record.row.store, 'holdsMessages')) continue;
       throw new UserError(
         `The PostgreSQL transaction of ${printable(key)} may have committed, and discarding would lose its messages. ` +

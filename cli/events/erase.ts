@@ -99,7 +99,8 @@ export async function eraseInboxData(services: HistoryServices, events: readonly
     const seen = await inbox.read(key);
     if (seen === undefined || seen.row.markerOf !== undefined) continue;
     const { row } = seen;
-    const isOver = isFinished(row) || row.isDiscarded === true || (row.status === 'parked' && discarded.has(key));
+    const isOver =
+      isFinished(row) || row.discard?.isCurrent === true || (row.status === 'parked' && discarded.has(key));
     if (!isOver || !(await inbox.eraseResults(seen))) left += 1;
   }
   return left;

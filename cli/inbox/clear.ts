@@ -102,7 +102,7 @@ export const ORDERED_REPLAY =
   'Its rule has order: if its resource has a newer event, it will be superseded and write NOTHING. Do not undo its writes; replay the newest event.';
 
 function statusConsequence(
-  { source, eventId, status, attempts, appliedAs, discard, isDiscarded }: InboxRow,
+  { source, eventId, status, attempts, appliedAs, discard }: InboxRow,
   processedAt: string | undefined,
   hasOrder: boolean,
 ): readonly string[] {
@@ -121,7 +121,7 @@ function statusConsequence(
               `alsoOnce name: ${suggest('inbox clear --reason TEXT', ALSO_SOURCE, 'NAME')}`,
           ];
     case 'parked':
-      if (discard?.isCurrent === true || isDiscarded === true) return ['The event was discarded.'];
+      if (discard?.isCurrent === true) return ['The event was discarded.'];
       return [`The event is parked. To retry it without the provider, use: ${suggestRedrive({ source, eventId })}`];
     case 'failed':
       return [`The event can already be retried. Its ${attempts} attempts will no longer count.`];

@@ -14,8 +14,8 @@ export type MessageStatus = (typeof MESSAGE_STATUSES)[number];
 /** The status of a message, given the consumer's inbox row. A held message reads `parked`, because `dlq` acts on it. */
 export function messageStatusOf(record: InboxRecord | undefined): MessageStatus {
   if (record === undefined) return 'emitted';
-  const { status, hold, isDiscarded } = record.row;
-  if (isDiscarded === true) return 'discarded';
+  const { status, hold, discard } = record.row;
+  if (discard?.isCurrent === true) return 'discarded';
   if (hold !== undefined) return 'parked';
   return status === 'processed' || status === 'superseded' ? 'consumed' : status;
 }

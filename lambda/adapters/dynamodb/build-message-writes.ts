@@ -61,7 +61,7 @@ export const buildHold = (target: Target, row: InboxRow, action: OperatorAction)
   change(
     target,
     row,
-    { ...held(row.key, action, target.token), ...(row.isDiscarded === true && { bodyHash: '' }) },
+    { ...held(row.key, action, target.token), ...(row.discard?.isCurrent === true && { bodyHash: '' }) },
     whenStopped(row),
   );
 

@@ -121,7 +121,6 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
   isRetryRequested: {
     read: (row) => (row['status'] === 'failed' && row['retryRequestedBy'] === row['claimToken'] ? true : undefined),
   },
-  isDiscarded: { read: (row) => (discardOf(row)?.isCurrent === true ? true : undefined) },
   discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time), clear: () => ({ discardedUpToMs: REMOVE }) },
   discard: { read: discardOf },
   wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },

@@ -15,14 +15,14 @@ export type MessageState = 'no-row' | 'waiting' | 'running' | 'held' | 'parked' 
 
 /** Whether a replay may have emitted a discarded message again. Its row changes only when that copy is attempted. */
 export const mayFollowDiscard = (row: InboxRow, lastAppliedAt: EpochMs | undefined): boolean =>
-  row.isDiscarded === true && (lastAppliedAt ?? 0) > (row.discardedUpTo ?? 0);
+  row.discard?.isCurrent === true && (lastAppliedAt ?? 0) > (row.discardedUpTo ?? 0);
 
 /** @param lastAppliedAt When the message's event was last applied, if that is known. */
 export function messageStateOf(row: InboxRow | undefined, now: EpochMs, lastAppliedAt?: EpochMs): MessageState {
   if (row === undefined) return 'no-row';
   if (isFinished(row)) return 'finished';
   if (mayFollowDiscard(row, lastAppliedAt)) return 'waiting';
-  if (row.status === 'parked') return row.isDiscarded === true ? 'discarded' : 'parked';
+  if (row.status === 'parked') return row.discard?.isCurrent === true ? 'discarded' : 'parked';
   if (row.status === 'claimed' && (row.leaseUntil ?? 0) > now) return 'running';
   return row.hold === undefined ? 'waiting' : 'held';
 }

@@ -32,7 +32,7 @@ const DROP = { kind: 'already-parked' } as const;
 export function decideMessage(row: InboxRow, copy: MessageCopy, now: EpochMs): ClaimVerdict | undefined {
   if (isFinished(row) || row.status === 'cleared') return undefined;
   if (isDiscardedCopy(row, copy)) return DROP;
-  if (row.isDiscarded === true) return RESTART;
+  if (row.discard?.isCurrent === true) return RESTART;
   if (row.operatorPark?.isCurrent === true) return decideParked(row, row.operatorPark.at, copy);
   if (row.status === 'claimed' && (row.leaseUntil ?? 0) > now) return undefined;
   if (row.hold !== undefined) return toPark(row);
@@ -45,7 +45,7 @@ export function decideMessage(row: InboxRow, copy: MessageCopy, now: EpochMs): C
  * copy may be the only one left, as after a rollback, and dropping it would leave the row unfinished.
  */
 export const isDiscardedCopy = (row: InboxRow, copy: Pick<MessageCopy, 'createdAt' | 'bodyHash'>): boolean =>
-  copy.createdAt <= (row.discardedUpTo ?? -1) && (row.isDiscarded === true || row.bodyHash !== copy.bodyHash);
+  copy.createdAt <= (row.discardedUpTo ?? -1) && (row.discard?.isCurrent === true || row.bodyHash !== copy.bodyHash);
 
 /**
  * Only a redrive or replay that follows an operator's park restarts the message. One that was already waiting is parked

@@ -23,7 +23,7 @@ export interface OperatorPark extends OperatorAction {
   readonly isCurrent: boolean;
 }
 
-/** The latest `dlq discard` of an event. */
+/** The latest `dlq discard` of an event or outbox message. */
 export interface Discard extends OperatorPark {
   /** Whether the row was parked before. If not, no attempt has checked whether another store applied the event. */
   readonly wasParked: boolean;
@@ -65,8 +65,6 @@ export interface RowNotes {
   readonly hold?: OperatorAction | undefined;
   /** Set while `events retry --messages` has granted an attempt that has not started. */
   readonly isRetryRequested?: true | undefined;
-  /** Set while the row is parked by a discard. */
-  readonly isDiscarded?: true | undefined;
   /** A discard covers the copies of a message that were created at or before this time. */
   readonly discardedUpTo?: EpochMs | undefined;
   /** Set if an operator has ever cleared the row. */
