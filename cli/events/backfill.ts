@@ -23,7 +23,7 @@ type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
 
 const describeSkips = (): Readonly<Record<BackfillVerdict, Skip | undefined>> => ({
   eligible: undefined,
-  'no-handler': { why: 'the deployment has no handler for their type', isExpected: true },
+  'no-handler': { why: 'the deployment has no handler for the event type', isExpected: true },
   'no-payload': { why: 'no payload is stored', isExpected: true },
   'too-old': {
     why: `older than the dedup window. Decide for each one with \`${suggest('events replay --reason TEXT', 'ID')}\`, which repeats its writes if it was ever applied`,

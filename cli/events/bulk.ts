@@ -13,6 +13,7 @@ import type { WatchedFilter } from './watch-filter.ts';
 
 /** Why a command leaves out an event. */
 export interface Skip {
+  /** It follows a count, as in `Skipping 3 events: already repaired`, so it must suit both one and many. */
   readonly why: string;
   /** Set if the event needs nothing more, so that the command still succeeds. */
   readonly isExpected?: true;

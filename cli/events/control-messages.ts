@@ -30,7 +30,7 @@ export async function requireMessageControl(services: EventServices, command: Me
 
 const RUNNING: Skip = { why: 'an attempt is running. If it fails, run the command again' };
 const MAY_BE_CONSUMED: Skip = {
-  why: 'it cannot be stopped, because its event was first applied before the dedup window. It may be consumed already',
+  why: 'cannot be stopped, and may be consumed already, because the event was first applied before the dedup window',
 };
 const expected = (why: string): Skip => ({ why, isExpected: true });
 
@@ -42,18 +42,16 @@ function skipIn(command: MessageCommand, state: MessageState): Skip {
       return RUNNING;
     case 'no-row':
     case 'waiting':
-      return isPark ? MAY_BE_CONSUMED : expected('it is queued for an attempt');
+      return isPark ? MAY_BE_CONSUMED : expected('queued for an attempt');
     case 'held':
     case 'parked':
       return expected(
-        isPark
-          ? 'it is already parked'
-          : `it is parked. To retry it, use: ${suggestInResult('dlq redrive --queue outbox --id ID')}`,
+        isPark ? 'already parked' : `parked. To retry, use: ${suggestInResult('dlq redrive --queue outbox --id ID')}`,
       );
     case 'discarded':
-      return expected('it was discarded');
+      return expected('discarded');
     case 'finished':
-      return isPark ? { why: 'it was consumed before it could be stopped' } : expected('it has been consumed');
+      return isPark ? { why: 'consumed before the command could act' } : expected('already consumed');
   }
 }
 
@@ -63,7 +61,7 @@ export function skipOfMessage(command: MessageCommand, message: UnfinishedMessag
   const state = messageStateOf(row, now, message.lastAppliedAt);
   if (command === 'retry') return state === 'waiting' && row?.status === 'failed' ? undefined : skipIn(command, state);
   if (row !== undefined && row.key !== consumerKey(message.id))
-    return { why: 'its ID is stored as a hash, and its event was not found' };
+    return { why: 'the ID is stored as a hash, and the event was not found' };
   // A message still reads `parked` while its redrive or replay waits in the queue.
   const canStop = state === 'waiting' || state === 'parked' || (state === 'no-row' && !message.mayBeConsumed);
   return canStop ? undefined : skipIn(command, state);

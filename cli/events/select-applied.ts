@@ -22,12 +22,12 @@ export const NOT_CHECKED: Skip = {
 };
 
 export const REUSED_STEP: Skip = {
-  why: 'not checked, because another release applied them with a step result of the selected one. Check what those steps did',
+  why: 'not checked, because another release committed with a step result of the selected one. Check what those steps did',
   countsAs: 'not checked',
 };
 
 const HOLDS_STEP: Skip = {
-  why: 'they are not applied yet, and will reuse a step result of the selected release',
+  why: 'not applied yet, and the next attempt will reuse a step result of the selected release',
   isExpected: true,
 };
 

@@ -15,7 +15,7 @@ import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from '
 import { judgeRepaired, selectRepaired } from './select-repaired.ts';
 import { suggestRedriveStopped } from './stop-repair.ts';
 
-const OTHER_TYPE = 'the repair has no handler for their type';
+const OTHER_TYPE = 'the repair has no handler for the event type';
 
 /** Lists the events that match, with the reason for each one that needs no repair or cannot have it. */
 export async function* selectRepairable(
@@ -42,11 +42,11 @@ export async function selectNamed(
 ): Promise<readonly Candidate<Repairable>[]> {
   function obstacleOf(event: RecordedEvent): Skip | undefined {
     if (!handles(repair, event)) return { why: OTHER_TYPE };
-    if (event.record.itemIndex === 'all') return { why: 'they are whole batches' };
+    if (event.record.itemIndex === 'all') return { why: 'stored as a whole batch' };
     const status = statusOf(event);
-    if (status === 'archived') return { ...NOT_CHECKED, why: 'not checked, because their inbox row has expired' };
-    if (status !== 'processed') return { why: 'they have not been applied, or were cleared' };
-    return matches(event, filter) ? undefined : { why: 'they do not match the filters' };
+    if (status === 'archived') return { ...NOT_CHECKED, why: 'not checked, because the inbox row has expired' };
+    if (status !== 'processed') return { why: 'not applied yet, or cleared' };
+    return matches(event, filter) ? undefined : { why: 'excluded by the filters' };
   }
   const candidates = await judge(services, repair, events, filter);
   return candidates.map(({ event, skip }) => ({ event, skip: obstacleOf(event) ?? skip }));
@@ -86,24 +86,24 @@ function skipOfRepair(event: RecordedEvent, repair: KnownEvent | undefined, now:
     case 'processed':
       return { why: 'already repaired', isExpected: true, countsAs: 'done' };
     case 'discarded': {
-      const why = `their repair was discarded. To allow one again: ${suggest('inbox clear --reason TEXT', source, 'ID')}`;
+      const why = `the repair was discarded. To allow one again: ${suggest('inbox clear --reason TEXT', source, 'ID')}`;
       return { why, isExpected: true, countsAs: 'left out' };
     }
     case 'parked':
       return parkReason === 'stopped'
-        ? { why: `their repair was stopped. To run it: ${suggestRedriveStopped(source)}` }
-        : { why: `their repair is parked. See why with: ${suggest('dlq list')}` };
+        ? { why: `the repair was stopped. To run it: ${suggestRedriveStopped(source)}` }
+        : { why: `the repair is parked. See why with: ${suggest('dlq list')}` };
     default:
       if (isWaitingInQueue(repair, now))
-        return { why: 'their repair is already queued', isExpected: true, earlierResult: repairQueued(event) };
+        return { why: 'the repair is already queued', isExpected: true, earlierResult: repairQueued(event) };
       return repair.inbox === undefined || repair.inbox.row.status === 'cleared'
         ? undefined
-        : { why: 'their repair is running, or waiting for a retry', isExpected: true };
+        : { why: 'the repair is running, or waiting for a retry', isExpected: true };
   }
 }
 
 function skipOfEvent(event: RecordedEvent, filter: EventFilter): Skip | undefined {
   if (event.inbox === undefined) return NOT_CHECKED;
   const isProcessed = event.inbox.row.status === 'processed';
-  return skipOfStep(event, filter) ?? (isProcessed ? undefined : { why: 'they were cleared for a replay' });
+  return skipOfStep(event, filter) ?? (isProcessed ? undefined : { why: 'cleared for a replay' });
 }

@@ -19,12 +19,12 @@ import { skipOfStep } from './select-applied.ts';
 import { canStopRepairs } from './stop-repair.ts';
 
 const RAN_STEP: Skip = {
-  why: 'not checked, because the earlier repair ran a step for them, but did not commit. Check what those steps did',
+  why: 'not checked, because the earlier repair ran a step, but did not commit. Check what those steps did',
   countsAs: 'not checked',
 };
 
 const REPLAYED: Skip = {
-  why: 'they were cleared or replayed after that repair. Check their writes, and name those that still need it by ID, without --source',
+  why: 'cleared or replayed after that repair. Check the writes, and name each event that still needs the new repair by ID, without --source',
 };
 
 /** Whether the set of applied repairs is known, and cannot grow. If not, it prints why. */

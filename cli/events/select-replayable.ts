@@ -35,21 +35,25 @@ export async function* selectReplayable(
     // A cleared event is unfinished, so it is queued even if it has a repair or will be superseded.
     const isProcessed = inbox.row.status === 'processed';
     if (isProcessed && keysOf(event).some((key) => repaired.has(key)))
-      return { why: 'they have a repair', isExpected: true, countsAs: 'left out' };
+      return { why: 'a repair exists', isExpected: true, countsAs: 'left out' };
     const ofStep = skipOfStep(event, filter);
     if (ofStep !== undefined) return ofStep;
     if (statusOf(event) === 'discarded')
-      return { why: 'their replay was discarded', isExpected: true, countsAs: 'left out' };
-    if (statusOf(event) === 'parked') return { why: `their replay is parked. See why with: ${suggest('dlq list')}` };
+      return { why: 'the replay was discarded', isExpected: true, countsAs: 'left out' };
+    if (statusOf(event) === 'parked') return { why: `the replay is parked. See why with: ${suggest('dlq list')}` };
     if (!isProcessed && inbox.row.status !== 'cleared')
-      return { why: 'their replay is running, or waiting for a retry', isExpected: true };
+      return { why: 'the replay is running, or waiting for a retry', isExpected: true };
     if (isWaitingInQueue(event, services.clock.now()))
-      return { why: 'their replay is already queued', isExpected: true, earlierResult: replayQueued(event) };
+      return { why: 'the replay is already queued', isExpected: true, earlierResult: replayQueued(event) };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
-      return { why: 'the deployment has no handler for their type' };
+      return { why: 'the deployment has no handler for the event type' };
     if (!hasPayload(event)) return NO_PAYLOAD;
     if (isProcessed && isOrdered(sources, name, record.types) && (await isSuperseded(event)))
-      return { why: 'a newer event of the same resource would supersede them', isExpected: true, countsAs: 'left out' };
+      return {
+        why: 'a newer event of the same resource would supersede the replay',
+        isExpected: true,
+        countsAs: 'left out',
+      };
     return undefined;
   }
 

@@ -60,7 +60,7 @@ export function obstacleOf(event: KnownEvent, use: 'preview' | 'result' = 'resul
   if (status === 'claimed') return 'an attempt is running, or crashed and will be retried';
   if (status === 'queued') return 'it is queued for an attempt';
   if (status !== 'failed') return `it is not waiting; its status is ${status}`;
-  if (event.record?.itemIndex === 'all') return 'it is a whole batch';
+  if (event.record?.itemIndex === 'all') return use === 'result' ? 'it is a whole batch' : 'stored as a whole batch';
   return event.record?.bodyHash === undefined || event.record.erased !== undefined
     ? 'history has no payload'
     : undefined;

@@ -146,7 +146,7 @@ it("the page's commands correct the bad release, and then replay an event of ano
       /1 event queued/,
       /(processed .*repair:.*){2}/s,
       /Before this run: 2 done, 0 unfinished, 0 not checked.*2 events: already repaired/s,
-      /2 events: they have a repair/,
+      /2 events: a repair exists/,
       /made again/,
     ].map((pattern) => expect.stringMatching(pattern)),
   );

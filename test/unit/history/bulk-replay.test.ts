@@ -64,8 +64,8 @@ describe('events replay with filters', () => {
 
     const [replay, repair] = [await h.run(REPLAY), await h.run('events repair tenfold --release bad --yes')];
 
-    expect(replay.notes).toMatch(/1 event: their replay is parked.*1 event: their replay is running, or waiting/s);
-    expect(repair.notes).toContain('Skipping 2 events: they were cleared for a replay');
+    expect(replay.notes).toMatch(/1 event: the replay is parked.*1 event: the replay is running, or waiting/s);
+    expect(repair.notes).toContain('Skipping 2 events: cleared for a replay');
     expect([replay.code, replay.printed, repair.code, repair.printed]).toEqual([2, [], 2, []]);
   });
 
@@ -132,7 +132,7 @@ describe('events replay with filters', () => {
     const { code, notes, printed } = await h.run(REPLAY);
 
     expect([code, printed]).toEqual([0, ['ledger b2  queued for replay']]);
-    expect(notes).toContain('Skipping 1 event: they have a repair');
+    expect(notes).toContain('Skipping 1 event: a repair exists');
   });
 
   it('queues an event that an interrupted run cleared, although a repair was queued meanwhile', async () => {
@@ -151,7 +151,7 @@ describe('events replay with filters', () => {
 
     const { code, notes, printed } = await h.run(REPLAY);
 
-    expect([code, printed, notes]).toEqual([2, [], expect.stringContaining('no handler for their type')]);
+    expect([code, printed, notes]).toEqual([2, [], expect.stringContaining('no handler for the event type')]);
   });
 
   describe('of ordered events', () => {

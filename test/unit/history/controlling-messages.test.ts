@@ -166,7 +166,7 @@ describe('events park --messages', () => {
 
     const { code, notes } = await run('events park --messages a1 --yes');
 
-    expect([code, notes]).toEqual([2, expect.stringContaining('Skipping 1 message: it cannot be stopped')]);
+    expect([code, notes]).toEqual([2, expect.stringContaining('Skipping 1 message: cannot be stopped')]);
   });
 
   it('exits with 2 while an attempt is running, and parks the others', async () => {
@@ -195,7 +195,7 @@ describe('events park --messages', () => {
     });
 
     expect(await operator.run('events', 'park', '--messages', 'a1')).toBe(2);
-    expect(operator.printed).toEqual(['ledger#a1#1  skipped: it was consumed before it could be stopped']);
+    expect(operator.printed).toEqual(['ledger#a1#1  skipped: consumed before the command could act']);
   });
 
   it('changes nothing without a confirmation, and succeeds when it is repeated', async () => {
@@ -209,6 +209,14 @@ describe('events park --messages', () => {
     expect(await park('--all')).toHaveLength(1);
     expect(await run('events park --messages --all --yes')).toMatchObject({ code: 0, printed: [] });
     expect((await run('doctor --no-probes')).printed.join('\n')).not.toContain('outbox messages');
+  });
+
+  it('gives a reason for skipping that suits any number of messages', async () => {
+    const { run, park } = await anOutage();
+    await park('--all');
+
+    expect((await run('events park --messages --all --yes')).notes).toContain('Skipping 2 messages: already parked');
+    expect((await run('events park --messages a1 --yes')).notes).toContain('Skipping 1 message: already parked');
   });
 
   it('lists only the first 20 results in a terminal', async () => {

@@ -28,7 +28,7 @@ describe.each([
 
     expect([code, printed.length, h.queues.messages(EVENTS).length]).toEqual([0, 1, 1]);
     expect((await h.run(line.replace(' --yes', ''))).printed).toEqual([]);
-    expect(notes).toMatch(/1 unfinished.*Skipping 1 event: their \w+ is already queued/s);
+    expect(notes).toMatch(/1 unfinished.*Skipping 1 event: the \w+ is already queued/s);
   });
 
   it('sends again after 14 days, when SQS has deleted the message', async () => {
@@ -133,7 +133,7 @@ describe('a discarded repair', () => {
     await Promise.all([h.run(REPAIR), h.run(REPAIR)]);
     await h.workAll();
 
-    expect(notes).toMatch(/their repair was discarded.*inbox clear repair:tenfold:ledger ID/);
+    expect(notes).toMatch(/the repair was discarded.*inbox clear repair:tenfold:ledger ID/);
     expect([before, cleared.code, await h.balances()]).toMatchObject([{ b1: 10 }, 0, { b1: 1, b2: 1 }]);
     expect(cleared.notes).not.toContain('dlq redrive');
     expect(await h.json('events show repair:tenfold:ledger b1')).toMatchObject([{ status: 'processed' }]);

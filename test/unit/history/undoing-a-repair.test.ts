@@ -37,9 +37,9 @@ describe('events repair with event IDs', () => {
 
   it.each([
     ['an unknown ID', 'b1 nope', 1, '"nope" was not found'],
-    ['an event that the filters exclude', 'after --release bad', 2, 'they do not match the filters'],
-    ['an event that was not applied', 'failed', 2, 'they have not been applied'],
-    ['an event of another source', 'elsewhere', 2, 'the repair has no handler for their type'],
+    ['an event that the filters exclude', 'after --release bad', 2, 'excluded by the filters'],
+    ['an event that was not applied', 'failed', 2, 'not applied yet'],
+    ['an event of another source', 'elsewhere', 2, 'the repair has no handler for the event type'],
   ])('queues nothing for %s, and does not succeed', async (_name, args, exit, message) => {
     const h = await aBadRelease();
     await h.deliver('elsewhere');
