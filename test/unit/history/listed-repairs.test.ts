@@ -91,6 +91,8 @@ describe("a repair's own time", () => {
   it("does not make an erasure of recent events erase an older event's repair", async () => {
     const h = await aLateRepair();
 
-    expect((await h.run('events erase --source ledger --last 5m --reason asked --yes')).printed).toEqual([]);
+    const { code, printed } = await h.run('events erase --source ledger --last 5m --reason asked --yes');
+
+    expect([code, printed]).toEqual([0, []]);
   });
 });
