@@ -2,7 +2,7 @@
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { printable } from '../base/printable.ts';
+import { plural, printable } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { requireControl } from '../pause/require-control.ts';
 import type { HistoryServices } from '../records/event-services.ts';
@@ -77,15 +77,14 @@ export async function resumeRepair(name: string, options: BulkOptions, context: 
   const sources = await sourcesOf(services, name);
   const progress = await readProgress(services, sources);
   terminal.note(describeProgress(progress));
+  const waiting = progress.waiting === 0 ? undefined : plural(progress.waiting, 'waiting repair');
   if (isStopped) {
-    await confirm(
-      terminal,
-      `Resume the repair ${name}, and run the ${progress.waiting} waiting?`,
-      options.yes === true,
-    );
+    const question = `Resume the repair ${name}${waiting === undefined ? '' : `, and run ${waiting}`}?`;
+    await confirm(terminal, question, options.yes === true);
     await sequences.resumeRepair(name);
   }
-  const text = `The repair ${name} is ${isStopped ? 'resumed' : 'not stopped'}.`;
+  const next = waiting === undefined ? 'No repair is waiting.' : `${waiting} will run.`;
+  const text = `The repair ${name} is ${isStopped ? `resumed. ${next}` : 'not stopped.'}`;
   terminal.print(options.json === true ? asJsonLine({ kind: 'resumed', name, ...progress }) : text);
   if (progress.parked === 0) return;
   for (const source of sources)

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { hours } from '../../../lambda/core/time.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { EVENTS } from '../../support/receiver.ts';
@@ -220,6 +220,32 @@ describe('events repair --resume', () => {
     expect([code, waited, repeated.code]).toEqual([0, { ...UNREPAIRED, b2: 1 }, 2]);
     expect(repeated.notes).toContain(redrive);
     expect(await h.balances()).toEqual({ ...UNREPAIRED, b1: 1, b2: 1 });
+  });
+
+  it.each([
+    [0, 'Resume the repair tenfold? [y/N] ', 'The repair tenfold is resumed. No repair is waiting.'],
+    [
+      1,
+      'Resume the repair tenfold, and run 1 waiting repair? [y/N] ',
+      'The repair tenfold is resumed. 1 waiting repair will run.',
+    ],
+    [
+      2,
+      'Resume the repair tenfold, and run 2 waiting repairs? [y/N] ',
+      'The repair tenfold is resumed. 2 waiting repairs will run.',
+    ],
+  ])('asks and reports what will run if %d wait', async (waiting, question, result) => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.run(STOP);
+    for (let left = 2; left > waiting; left -= 1) await h.work();
+    const operator = h.operate();
+    const ask = vi.fn(async () => 'y');
+    Object.assign(operator.context.terminal, { isInteractive: true, ask });
+
+    await operator.run('events', 'repair', 'tenfold', '--resume');
+
+    expect([ask.mock.calls, operator.printed]).toEqual([[[question]], [result]]);
   });
 
   it('refuses filters, because it resumes the whole repair', async () => {
