@@ -141,7 +141,8 @@ function metricsOf(outcome: EventOutcome): readonly MetricName[] {
     case 'queued':
       return [METRICS.queued, ...queuedAfter(isOutage(outcome) ? 'store-down' : outcome.because)];
     case 'parked':
-      return outcome.attempt > 0 ? [METRICS.parked, METRICS.failed] : [METRICS.parked];
+      // A stopped repair is claimed only to be parked, at an operator's request.
+      return outcome.attempt > 0 && outcome.reason !== 'stopped' ? [METRICS.parked, METRICS.failed] : [METRICS.parked];
     case 'expired':
       return [METRICS.expired];
     case 'ignored':

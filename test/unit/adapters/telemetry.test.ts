@@ -124,6 +124,15 @@ describe('the log line of an event', () => {
     expect(countsIn(duplicate)).toEqual(['Received', 'Duplicates']);
   });
 
+  it.each([
+    ['stopped', ['Parked'], 'INFO'],
+    ['replaced', ['Parked', 'Failed'], 'ERROR'],
+  ] as const)('counts a repair that is parked as %s in %j', (reason, counts, level) => {
+    const line = logLine({ kind: 'parked', reason, attempt: 1 }, { source: 'repair:tenfold:shop' });
+
+    expect([countsIn(line), line.level]).toEqual([['Received', ...counts], level]);
+  });
+
   it("does not count a repair's duplicate as a dedup hit", () => {
     const event = { ...EVENT, source: 'repair:tenfold:shop' };
 
