@@ -4,7 +4,7 @@ import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { plural } from '../base/printable.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, statusOf } from '../records/event-summary.ts';
-import { searchHistory } from '../records/search-history.ts';
+import { MAX_PAGE_SIZE, searchHistory } from '../records/search-history.ts';
 import { isClearedForRerun } from '../records/sent-mark.ts';
 
 /** Each repair that is not discarded is in one count. `messages` counts the outbox messages of the applied ones. */
@@ -19,11 +19,22 @@ export interface RepairProgress {
   readonly parked: number;
 }
 
-/** @param sources The pseudo-sources of the repair. */
-export async function readProgress(services: HistoryServices, sources: readonly string[]): Promise<RepairProgress> {
+/**
+ * @param sources The pseudo-sources of the repair.
+ * @param isExhaustive Also reads the index before the oldest event for which the repair is known to have been queued.
+ * That finds the repairs that the CLI of release 0.4.0 added later, because it does not record that time.
+ */
+export async function readProgress(
+  services: HistoryServices,
+  sources: readonly string[],
+  isExhaustive = false,
+): Promise<RepairProgress> {
+  const sequences = await services.deployment.sequences();
   const counts = { applied: 0, messages: 0, running: 0, possiblyApplied: 0, waiting: 0, parked: 0 };
   for (const source of sources) {
-    for await (const { events } of searchHistory(services, { source })) {
+    const from = isExhaustive ? undefined : await sequences.oldestRepairedAt(source);
+    const search = { source, from, isByReceipt: true, pageSize: MAX_PAGE_SIZE } as const;
+    for await (const { events } of searchHistory(services, search)) {
       for (const repair of events) {
         const state = stateOf(repair);
         if (state !== undefined) counts[state] += 1;

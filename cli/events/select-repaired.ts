@@ -37,7 +37,7 @@ export async function isSettled(
   // The switch is read before the rows, so that a repair which is claimed later finds it.
   const stop = await (await services.deployment.sequences()).readRepairStop(name);
   const isStopped = stop !== undefined && (await canStopRepairs(services));
-  const progress = await readProgress(services, [source]);
+  const progress = await readProgress(services, [source], true);
   const { running, possiblyApplied, waiting, parked } = progress;
   terminal.note(`The repair ${name}: ${describeProgress(progress)}`);
   if (!isStopped && running + possiblyApplied + waiting + parked > 0)

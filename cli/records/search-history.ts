@@ -61,9 +61,12 @@ export interface HistorySearch extends EventFilter {
   readonly bodyId?: string;
   readonly oldestFirst?: boolean;
   readonly cursor?: string | undefined;
-  /** Index entries to examine for one page. @default 100, the maximum */
+  /** Index entries to examine for one page, up to {@link MAX_PAGE_SIZE}. @default 100 */
   readonly pageSize?: number;
 }
+
+/** A query returns at most 1,000 entries, which must include the cursor's own and one that shows whether more follow. */
+export const MAX_PAGE_SIZE = 998;
 
 export interface HistoryPage {
   /** Each event has the cursor that continues after it. */
@@ -85,7 +88,9 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
     const page = entries.slice(0, pageSize);
     cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
     const wanted = page.filter(({ key }) => isOfSource(key, search));
-    const events = await readEvents(services, wanted);
+    const events: HistoryPage['events'][number][] = [];
+    for (let n = 0; n < wanted.length; n += MAX_KEYS_AT_ONCE)
+      events.push(...(await readEvents(services, wanted.slice(n, n + MAX_KEYS_AT_ONCE))));
     for (const event of events) search.onRead?.(event);
     const matching = events.filter((event) => matches(event, search));
     yield { events: await withMessageStatus(services, matching, search.messageStatus), cursor };
