@@ -108,7 +108,10 @@ export function explainSelection(
       if (repair !== undefined && !isUndo) await noteOtherRepairs(services, repair, sampled, terminal);
       if (!hasMatch && isNamed !== true) {
         await explainNoMatch(terminal);
-        if (verb === 'Replay') terminal.note('An event that has been replayed no longer matches.');
+        if (verb === 'Replay' && filter.release !== undefined)
+          terminal.note(
+            'An event that Oncehook 0.4.0 replayed no longer matches its release, and is not counted as done.',
+          );
         if (isUndo && filter.release !== undefined)
           terminal.note('With this source, --release refers to the earlier repair, not its event. You can omit it.');
       }

@@ -72,11 +72,12 @@ export function requirePastPeriod({ appliedAfter, appliedBefore }: EventFilter, 
 /**
  * Yields a page at a time, oldest first: the processed and cleared events whose application matches, and those whose
  * application is unknown, because they are archived or their replay is unfinished. It also yields the
- * events for which {@link skipOfStep} has a reason.
+ * events for which {@link skipOfStep} has a reason, and those that `alsoYields` accepts.
  */
 export async function* selectApplied(
   services: HistoryServices,
   filter: EventFilter,
+  alsoYields?: (event: RecordedEvent, filter: EventFilter) => boolean,
 ): AsyncIterable<readonly RecordedEvent[]> {
   const { release: _release, appliedAfter: _after, appliedBefore, status: _status, ...received } = filter;
   // An event is received before it is applied.
@@ -84,11 +85,26 @@ export async function* selectApplied(
   for await (const { events } of searchHistory(services, { ...received, to, oldestFirst: true })) {
     yield events.filter((event) => {
       if (event.record.itemIndex === 'all' || isRepairSource(splitKey(event.record.key).source)) return false;
-      if (event.inbox === undefined) return statusOf(event) === 'archived';
-      if (isBeingReplayed(event.inbox, filter) || skipOfStep(event, filter) !== undefined) return true;
-      return matchesApplication(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
+      return isSelected(event, filter) || alsoYields?.(event, filter) === true;
     });
   }
+}
+
+function isSelected(event: RecordedEvent, filter: EventFilter): boolean {
+  if (event.inbox === undefined) return statusOf(event) === 'archived';
+  if (isBeingReplayed(event.inbox, filter) || skipOfStep(event, filter) !== undefined) return true;
+  return matchesApplication(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
+}
+
+/** Whether a finished replay has replaced an application that matches, so that the event is no longer selected. */
+export function wasReplayed(event: RecordedEvent, filter: EventFilter): boolean {
+  if (event.inbox === undefined || !isFinished(event.inbox.row) || isSelected(event, filter)) return false;
+  const { history, clearedApplications = [] } = event.inbox;
+  // Release 0.4.0 recorded only the time of a cleared application.
+  const times = history.flatMap(({ was, processedAt = '' }) =>
+    was === 'processed' && processedAt !== '' ? { at: epochMs(Date.parse(processedAt)), release: undefined } : [],
+  );
+  return [...clearedApplications, ...times].some((each) => matchesApplication(each, filter));
 }
 
 /** Whether a replay has claimed the row without finishing. The application before it stands, and may be a selected one. */

@@ -12,7 +12,7 @@ import type { EventFilter } from '../records/search-history.ts';
 import { isWaitingInQueue } from '../records/sent-mark.ts';
 import type { Candidate, Skip } from './bulk.ts';
 import { replayQueued } from './replay.ts';
-import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from './select-applied.ts';
+import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep, wasReplayed } from './select-applied.ts';
 
 export interface ReplayChecks {
   /** The deployed sources, if they can be read. */
@@ -32,6 +32,7 @@ export async function* selectReplayable(
     const { source: name } = splitKey(record.key);
     const source = sources?.get(name);
     if (inbox === undefined) return NOT_CHECKED;
+    if (wasReplayed(event, filter)) return { why: 'already replayed', isExpected: true, countsAs: 'done' };
     // A cleared event is unfinished, so it is queued even if it has a repair or will be superseded.
     const isProcessed = inbox.row.status === 'processed';
     if (isProcessed && keysOf(event).some((key) => repaired.has(key)))
@@ -57,7 +58,7 @@ export async function* selectReplayable(
     return undefined;
   }
 
-  for await (const events of selectApplied(services, filter)) {
+  for await (const events of selectApplied(services, filter, wasReplayed)) {
     const repairs = (await findRepairs(services, events.flatMap(keysOf))).map(summaryOf);
     const repaired = new Set(
       repairs.flatMap(({ status, source, eventId }) =>

@@ -24,7 +24,7 @@ export interface ApplicationFilter {
 
 /** An event without an application matches only an empty filter. */
 export function matchesApplication(
-  application: Application | undefined,
+  application: Pick<Application, 'at' | 'release'> | undefined,
   { release, appliedAfter, appliedBefore }: ApplicationFilter,
 ): boolean {
   if (application === undefined) return (release ?? appliedAfter ?? appliedBefore) === undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seconds, toIso } from '../../../lambda/core/time.ts';
+import { plus, seconds, toIso } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { aBadRelease } from './a-bad-release.ts';
 
@@ -57,6 +57,26 @@ describe('the preview of a repair or replay', () => {
     expect(await summary(REPLAY)).toBe('0 done, 0 unfinished, 0 not checked, 2 left out');
     await h.passDays(15);
     expect(await summary(REPAIR)).toBe('2 done, 0 unfinished, 2 not checked');
+  });
+
+  it.each(['release', 'period'])('counts the events that a replay by %s has applied again as done', async (by) => {
+    const h = await aBadRelease();
+    const [after, before] = [2000, 1000].map((ago) => toIso(plus(h.clock.now(), -ago)));
+    const filter = by === 'release' ? '--release bad' : `--applied-after ${after} --applied-before ${before}`;
+    const line = `events replay --source ledger ${filter} --reason again --yes`;
+    await h.run('events replay before --reason unrelated --yes');
+    await h.run(`${line} --limit 1`);
+    await h.workAll();
+
+    const second = await h.run(line);
+    await h.workAll();
+    const third = await h.run(line);
+
+    expect(second.notes).toContain('Before this run: 1 done, 1 unfinished, 0 not checked.');
+    expect(third.notes).toContain('Before this run: 2 done, 0 unfinished, 0 not checked.');
+    expect(third.notes).not.toMatch(/Nothing matches|No event/);
+    expect([third.code, third.printed, await h.balances()]).toEqual([0, [], { before: 2, b1: 11, b2: 11, after: 1 }]);
+    expect((await h.run(`events repair tenfold ${filter} --yes`)).notes).toContain('0 done, 0 unfinished');
   });
 
   it('names the releases that exist if the only selected events are those that it could not check', async () => {
