@@ -117,10 +117,8 @@ export interface Failure {
 }
 
 /** The outbox messages that an action on all of them would change. */
-export interface WaitingMessages extends Pick<WaitingEvents, 'isTruncated'> {
+export interface WaitingMessages extends Pick<WaitingEvents, 'isTruncated' | 'commands'> {
   readonly ids: readonly string[];
-  /** Missing with a filter by release, which the commands do not have. */
-  readonly commands?: WaitingEvents['commands'];
 }
 
 /** A message that an event emitted. */
@@ -259,8 +257,8 @@ export interface ActionResult {
 
 /** The oldest waiting events that match a search. */
 export interface WaitingEvents {
-  /** The commands that act on every matching event. */
-  readonly commands: Readonly<Record<'retry' | 'park', string>>;
+  /** The commands that act on every match. Missing if they lack one of the filters, such as the release. */
+  readonly commands?: Readonly<Record<'retry' | 'park', string>> | undefined;
   readonly events: readonly EventRow[];
   readonly isTruncated: boolean;
 }

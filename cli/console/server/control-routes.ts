@@ -43,7 +43,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
 
   app.get('/waiting-events', async (c) => {
     const filter = filterOf(c.req.query());
-    const commands = commandsFor(asOptions(filter));
+    const commands = commandsFor(filter, 'events');
     const events: EventRow[] = [];
     for await (const event of selectWaiting(await open('retry'), filter)) {
       if (obstacleOf(event) !== undefined) continue;
@@ -56,8 +56,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
     app.get(`/waiting-messages/${command}`, async (c) => {
       const { messageStatus: _, ...filter } = filterOf(c.req.query());
       const selected = await selectOfFailed(command, await openMessages(command), filter);
-      if (filter.release !== undefined) return c.json<WaitingMessages>(selected);
-      return c.json<WaitingMessages>({ ...selected, commands: commandsFor(`--messages ${asOptions(filter)}`) });
+      return c.json<WaitingMessages>({ ...selected, commands: commandsFor(filter, 'messages') });
     });
   }
   app.post('/retry', async (c) => {
@@ -120,10 +119,12 @@ async function actOnEach(
   return results;
 }
 
-const commandsFor = (options: string): WaitingEvents['commands'] => ({
-  retry: suggest(`events retry ${options}`),
-  park: suggest(`events park ${options} --reason TEXT`),
-});
+/** Suggests nothing if the commands lack one of the filters, because they would select more than the page shows. */
+function commandsFor(filter: EventFilter, items: 'events' | 'messages'): WaitingEvents['commands'] {
+  if (filter.release !== undefined || (items === 'messages' && filter.status !== undefined)) return undefined;
+  const options = `${items === 'messages' ? '--messages ' : ''}${asOptions(filter)}`;
+  return { retry: suggest(`events retry ${options}`), park: suggest(`events park ${options} --reason TEXT`) };
+}
 
 function filterOf(query: unknown) {
   const { q, ...filter } = parse(SEARCH, query);

@@ -354,10 +354,16 @@ describe('the console', () => {
     expect(ids.toSorted()).toEqual(['ledger#a1#1', 'ledger#a2#1']);
   });
 
-  it('suggests no command for a release, because the command would select the messages of every release', async () => {
+  it.each([
+    'waiting-messages/park?messageStatus=failed&release=fixed',
+    'waiting-messages/retry?messageStatus=failed&status=cleared',
+    'waiting-events?status=failed&release=fixed',
+  ])('suggests no command for %s, because the command lacks that filter and would select more', async (path) => {
     const { call } = await anOutage();
 
-    expect(await call('waiting-messages/park?messageStatus=failed&release=fixed')).not.toHaveProperty('commands');
+    const selected = await call(path);
+
+    expect([selected.isTruncated, selected.commands]).toEqual([false, undefined]);
   });
 
   it('retries only the messages that it was given, also without history', async () => {

@@ -112,7 +112,9 @@ export function AllWaitingButtons({
       if (length === 0) setState({ notice: `No waiting ${isForMessages ? 'messages' : 'events'} match.` });
       else if (!isTruncated) setState({ action });
       else {
-        const rest = command === undefined ? 'Repeat this for the rest.' : `For all, run: ${command}`;
+        // The command also parks the messages of events that have no failed one.
+        const all = isForMessages && kind === 'park' ? 'all, and for those that have had no attempt' : 'all';
+        const rest = command === undefined ? 'Repeat this for the rest.' : `For ${all}, run: ${command}`;
         setState({ action, notice: `Only the oldest ${length} were selected. ${rest}` });
       }
     } catch (error) {
