@@ -65,6 +65,12 @@ it.each([
   expect([receiver.items('accounts'), receiver.parked]).toEqual([[{ accountId: 'cus_1', balance }], []]);
 });
 
+it("each of the page's lists raises the default limit of 50 events", () => {
+  const lists = commandsOf(PAGE).filter((line) => line.includes('events list'));
+
+  expect(lists).toEqual(Array(3).fill(expect.stringContaining('--limit 10000')));
+});
+
 const isForAWrongRepair = (line: string): boolean => sectionOf(PAGE, 'If the repair was wrong').includes(line);
 
 /** The functions and the CLI, with the page's tables. */
@@ -213,7 +219,7 @@ it('the page undoes an interrupted wrong repair of 200 invoices, among concurren
   const applied = Number(/(\d+) applied/.exec(await h.follow(stop))?.[1]);
   await pay(200);
   await traffic(10);
-  const listed = await h.follow(`${list.replace(' --stack Webhooks', '')} --limit 200`);
+  const listed = await h.follow(list);
   release('undo', credit, {
     'tenfold-credit': wrong,
     'undo-tenfold': restoreTenfold,
@@ -227,7 +233,7 @@ it('the page undoes an interrupted wrong repair of 200 invoices, among concurren
   await traffic();
   await h.follow(discard);
 
-  expect(applied).toBeGreaterThan(40);
+  expect(applied).toBeGreaterThan(50);
   expect(applied).toBeLessThan(120);
   expect([listed, undone, verified]).toEqual(
     [`${applied} events`, `${applied} events queued`, `${applied} done, 0 unfinished`].map((text) =>
