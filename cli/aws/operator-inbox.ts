@@ -1,9 +1,10 @@
-import { QueryCommand, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
+import { QueryCommand, ScanCommand, UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import {
   buildClear,
   buildCreateCleared,
   buildDiscard,
   buildEraseResults,
+  buildNoteRedrive,
   buildPark,
 } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
@@ -42,6 +43,18 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
   const { client, table } = dynamoTable;
   const { ask, get, scan, size } = createOperatorTable(dynamoTable);
   const readRecords = createReadRecords(client, table);
+
+  /** Returns false if the update's condition fails. */
+  const tryUpdate = (input: UpdateItemCommandInput): Promise<boolean> =>
+    ask('UpdateItem', async () => {
+      try {
+        await client.send(new UpdateItemCommand(input));
+        return true;
+      } catch (error) {
+        if (isConditionFailed(error)) return false;
+        throw error;
+      }
+    });
 
   const queryAttention = (
     status: AttentionStatus | typeof SLOTS_STATUS,
@@ -193,26 +206,12 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
       }),
     /** Discards an unfinished event. Returns false if its row has changed since it was read as `seen`. */
     discard: (seen: InboxRow, discard: Parameters<typeof buildDiscard>[2]): Promise<boolean> =>
-      ask('UpdateItem', async () => {
-        try {
-          await client.send(new UpdateItemCommand(buildDiscard(table, seen, discard)));
-          return true;
-        } catch (error) {
-          if (isConditionFailed(error)) return false;
-          throw error;
-        }
-      }),
+      tryUpdate(buildDiscard(table, seen, discard)),
+    /** Notes the payload of a redrive. Returns false if the row is gone. */
+    noteRedrive: (seen: Parameters<typeof buildNoteRedrive>[1], hash: string): Promise<boolean> =>
+      tryUpdate(buildNoteRedrive(table, seen, hash)),
     /** Removes a row's result, steps and error text. Returns `false` if the row has changed since it was read. */
-    eraseResults: (seen: InboxRecord): Promise<boolean> =>
-      ask('UpdateItem', async () => {
-        try {
-          await client.send(new UpdateItemCommand(buildEraseResults(table, seen)));
-          return true;
-        } catch (error) {
-          if (isConditionFailed(error)) return false;
-          throw error;
-        }
-      }),
+    eraseResults: (seen: InboxRecord): Promise<boolean> => tryUpdate(buildEraseResults(table, seen)),
     /** Creates a cleared row for an event that has no row, so that the event is applied regardless of its age. */
     createCleared: (event: InboundEvent, entry: HistoryEntry): Promise<'cleared' | 'changed'> =>
       ask('UpdateItem', async () => {

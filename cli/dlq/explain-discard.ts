@@ -13,7 +13,7 @@ import { splitKey, statusOf } from '../records/event-summary.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import type { DiscardResult } from './record-discard.ts';
 import { nameOf } from './report.ts';
-import { hasWaitingReplay, hasWaitingReplayCopy } from './waiting-replay.ts';
+import { hasOtherRedrive, hasWaitingReplay, hasWaitingReplayCopy } from './waiting-replay.ts';
 
 export const RUNNING = 'skipped: an attempt is running, and may apply it. If that attempt fails, discard it again';
 
@@ -70,11 +70,16 @@ async function describeWaiting(
         : hasWaitingReplay(each, row, record);
     if (isReplayed && !stopsReplays)
       return `${name} was replayed or cleared, and the discard does not stop that replay. To stop it, add --stop-replays.`;
+    const isRedriven = hasOtherRedrive(each, row);
+    if (isRedriven && !stopsReplays)
+      return `${name} was redriven with another payload, and the discard does not stop that redrive. To stop it, add --stop-replays.`;
     // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
     const isRetried =
       each.reason !== 'receives' &&
       ['failed', 'cleared', 'queued'].includes(statusOf({ record, inbox: listed.record }));
-    return isReplayed || isRetried ? `${name} is waiting for another attempt. The discard stops that too.` : [];
+    return isReplayed || isRedriven || isRetried
+      ? `${name} is waiting for another attempt. The discard stops that too.`
+      : [];
   });
 }
 
@@ -94,7 +99,8 @@ export function warningOf(deadLetter: DeadLetter, result: DiscardResult | undefi
     case 'finished':
       return `${name} had already finished. Only its dead letter was deleted.`;
     case 'replayed':
-      return `${name}: only its dead letter was deleted, and its replay was not stopped. ${printable(howToStopReplay(deadLetter))}`;
+    case 'redriven':
+      return `${name}: only its dead letter was deleted, and its ${result.kind === 'replayed' ? 'replay' : 'redrive'} was not stopped. ${printable(howToStopReplay(deadLetter))}`;
     case 'just-parked':
       return `${name} was stopped, but it has just got a dead letter. Discard it again to delete that.`;
     case 'not-stopped':

@@ -1,10 +1,11 @@
 import { readMessage } from '../../lambda/consume/read-message.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import type { MessageName } from '../../lambda/core/outbox/outbox-row.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
+import { correctedToken } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 
 /** Identifies a DLQ by its source queue. */
@@ -95,4 +96,14 @@ export function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
     return [deadLetter.identity, ...earlierIds.map(({ eventId }) => inboxKey(source, eventId))];
   }
   return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
+}
+
+/** Equal for the dead letters of one event or message that have the same payload. */
+export function payloadHashOf(deadLetter: DeadLetter): string {
+  // Two messages of one repair can correct different applications of its event.
+  const content =
+    deadLetter.kind === 'event'
+      ? [deadLetter.envelope.body, correctedToken(deadLetter.envelope)]
+      : deadLetter.message.body;
+  return sha256Hex(JSON.stringify([deadLetter.identity, content]));
 }

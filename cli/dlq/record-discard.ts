@@ -16,7 +16,7 @@ import type { EventServices } from '../records/event-services.ts';
 import { updateRecord } from '../records/update-record.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 import { type DeadLetter, isHeld } from './read-dead-letter.ts';
-import { hasWaitingReplay, hasWaitingReplayCopy } from './waiting-replay.ts';
+import { hasOtherRedrive, hasWaitingReplay, hasWaitingReplayCopy } from './waiting-replay.ts';
 
 export type DiscardResult =
   /** No waiting copy will be applied. */
@@ -25,8 +25,8 @@ export type DiscardResult =
   | { readonly kind: 'just-parked' }
   /** It had already been applied or superseded, so the dead letter was only a leftover. */
   | { readonly kind: 'finished' }
-  /** A newer replay is waiting, so only the dead letter is deleted. */
-  | { readonly kind: 'replayed' }
+  /** A newer replay, or the redrive of another payload, is waiting. So only the dead letter is deleted. */
+  | { readonly kind: 'replayed' | 'redriven' }
   /** Only the dead letter is deleted. `why` completes a sentence whose subject is the dead letter. */
   | { readonly kind: 'not-stopped'; readonly why: string; readonly error?: string }
   /** Nothing was changed, and the dead letter must stay. */
@@ -63,6 +63,7 @@ export function createRecordDiscard(
       const row = (await services.inbox.read(rowKey))?.row;
       const event = (await services.inbox.read(eventOfMessage(name.id)))?.row;
       if (row !== undefined && hasWaitingReplayCopy(deadLetter, row, event)) return { kind: 'replayed' };
+      if (row !== undefined && hasOtherRedrive(deadLetter, row)) return { kind: 'redriven' };
     }
     const { found } = await services.inbox.messages.discard(rowKey, action, createdAt);
     if (found === 'running' || found === 'finished') return { kind: found };
@@ -90,13 +91,17 @@ async function discardEvent(
   // delivery, even if this machine's clock is slow.
   const at = epochMs(Math.max(envelope.receivedAt, clock.now()));
   const known = envelope.itemIndex === 'all' ? undefined : await history?.read(identity);
-  const isReplayed = (row: InboxRow): boolean => !stopsReplays && hasWaitingReplay(deadLetter, row, known);
+  const findSpared = (row: InboxRow): DiscardResult | undefined => {
+    if (stopsReplays) return undefined;
+    if (hasWaitingReplay(deadLetter, row, known)) return { kind: 'replayed' };
+    return hasOtherRedrive(deadLetter, row) ? { kind: 'redriven' } : undefined;
+  };
   // A batch's row says nothing about its entries, which a later copy of the batch must still queue.
   const result =
     envelope.itemIndex === 'all'
       ? ({ kind: 'not-stopped', why: 'is a whole batch' } as const)
-      : await discardRow(services, known?.rowKey ?? identity, at, decision, isReplayed).catch(asNotStopped);
-  if (history === undefined || result.kind === 'running') return result;
+      : await discardRow(services, known?.rowKey ?? identity, at, decision, findSpared).catch(asNotStopped);
+  if (history === undefined || result.kind === 'running' || result.kind === 'redriven') return result;
   // A record that is still parked belongs to an event that was only cleared. History would list it as a dead letter.
   if (result.kind === 'replayed' && (await history.read(identity))?.state !== 'parked') return result;
 
@@ -114,13 +119,14 @@ async function discardRow(
   key: string,
   at: EpochMs,
   decision: AuditInfo,
-  isReplayed: (row: InboxRow) => boolean,
+  findSpared: (row: InboxRow) => DiscardResult | undefined,
 ): Promise<DiscardResult> {
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const row = (await inbox.read(key))?.row;
     if (row === undefined || row.markerOf !== undefined) return NO_ROW;
     if (isFinished(row)) return { kind: 'finished' };
-    if (isReplayed(row)) return { kind: 'replayed' };
+    const spared = findSpared(row);
+    if (spared !== undefined) return spared;
     if (row.status === 'claimed' && (row.leaseUntil ?? 0) > clock.now()) break;
     const latest = epochMs(Math.max(at, row.failedAt ?? 0, row.discard?.at ?? 0));
     if (await inbox.discard(row, { at: latest, ...decision })) return { kind: 'stopped' };

@@ -18,7 +18,7 @@ import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { fairGroupOf } from '../../lambda/core/queue/fair-group.ts';
 import { forRedrive } from '../../lambda/core/queue/wait-state.ts';
-import { correctedToken, isRepairSource, originalSource } from '../../lambda/core/repair.ts';
+import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
@@ -29,7 +29,7 @@ import { markQueued } from '../records/update-record.ts';
 import { inTurn, type Pacing } from '../toolkit/bulk.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { isFromHistory } from './parked-in-history.ts';
-import { type DeadLetter, isHeld } from './read-dead-letter.ts';
+import { type DeadLetter, isHeld, payloadHashOf } from './read-dead-letter.ts';
 import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
 import type { RedriveOutcome } from './redrive-outcome.ts';
 import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from './select-messages.ts';
@@ -47,7 +47,7 @@ export interface RedriveSelection extends DlqChoice, RedriveOverrides {
 }
 
 export interface RedriveDeps extends Pacing {
-  readonly inbox: Pick<OperatorInbox, 'read' | 'messages'>;
+  readonly inbox: Pick<OperatorInbox, 'read' | 'messages' | 'noteRedrive'>;
   readonly history?: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
@@ -139,6 +139,7 @@ async function sendMessage(
   if (forced && options.processExpired !== true) return { kind: 'expired' };
   // Otherwise the consumer would park the redriven copy.
   if (row?.hold !== undefined) await inbox.messages.release(rowKey, clock.now());
+  await notePayload(inbox, row, deadLetter);
   await queue.send(toOutgoing(deadLetter, forced));
   return { kind: 'redriven', forced };
 }
@@ -146,6 +147,15 @@ async function sendMessage(
 /** The worker and the consumer check the row too, so a redrive can go on while the inbox is unavailable. */
 const rowIfAvailable = async (inbox: RedriveDeps['inbox'], key: string): Promise<InboxRow | undefined> =>
   (await inbox.read(key).catch(() => undefined))?.row;
+
+/** Lets a later discard tell this payload from another. An unavailable inbox does not prevent the redrive. */
+async function notePayload(
+  inbox: RedriveDeps['inbox'],
+  row: InboxRow | undefined,
+  deadLetter: Readable,
+): Promise<void> {
+  if (row !== undefined && !isFinished(row)) await inbox.noteRedrive(row, payloadHashOf(deadLetter)).catch(() => false);
+}
 
 async function sendEvent(
   deps: RedriveDeps,
@@ -177,6 +187,7 @@ async function sendEvent(
   const forced = isExpired || isAmbiguous || isUnconfirmed;
   const outgoing = toOutgoing(deadLetter, forced);
   const restored = stored === undefined ? undefined : await history?.toMessage(asRedrive(envelope, forced));
+  await notePayload(deps.inbox, row, deadLetter);
   await queue.send({ ...outgoing, body: restored ?? outgoing.body });
   if (history !== undefined && record !== undefined) await markQueued(history, record, clock.now());
   return { kind: 'redriven', forced };
@@ -227,15 +238,8 @@ const PACED_GROUPS_PER_SECOND = 5;
  * Dead letters with the same key are duplicates. Those of an unconfirmed event always are, because only one message may
  * carry the operator's override: with a second, the event could be forwarded yet again after another unconfirmed response.
  */
-function copyKeyOf(deadLetter: Readable): string {
-  if (deadLetter.reason === 'unconfirmed') return deadLetter.identity;
-  // Two messages of one repair can correct different applications of its event.
-  const content =
-    deadLetter.kind === 'event'
-      ? [deadLetter.envelope.body, correctedToken(deadLetter.envelope)]
-      : deadLetter.message.body;
-  return sha256Hex(JSON.stringify([deadLetter.identity, content]));
-}
+const copyKeyOf = (deadLetter: Readable): string =>
+  deadLetter.reason === 'unconfirmed' ? deadLetter.identity : payloadHashOf(deadLetter);
 
 /** Deletes a duplicate once the first dead letter has been redriven. If it stayed, discarding it would stop that redrive. */
 async function removeDuplicate(

@@ -1,11 +1,12 @@
 /**
  * Tells whether an operator has replayed an event since a dead letter was written. That dead letter is then a leftover,
  * and its discard must not stop the replay. `inbox clear` counts too: it is the first step of a replay, and the only one
- * when the provider resends the event.
+ * when the provider resends the event. A dead letter is a leftover too while the redrive of another payload waits.
  */
 import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { isFromHistory } from './parked-in-history.ts';
+import { type DeadLetter, isHeld, payloadHashOf } from './read-dead-letter.ts';
 
 export function hasWaitingReplay({ message }: DeadLetter, row: InboxRow, record: HistoryRecord | undefined): boolean {
   const clearedAt = row.clears?.at(-1)?.at;
@@ -23,4 +24,13 @@ export function hasWaitingReplayCopy(deadLetter: DeadLetter, row: InboxRow, even
   // A parked row does not change until the replay's copy is attempted. A later park or discard has stopped that copy.
   const stoppedAt = Math.max(row.failedAt ?? row.receivedAt, row.operatorPark?.at ?? 0, row.discardedUpTo ?? 0);
   return Math.max(clearedAt, event.application?.at ?? 0) > stoppedAt;
+}
+
+/** Whether the operator has redriven another payload of this event or message, and that redrive has not ended. */
+export function hasOtherRedrive(deadLetter: DeadLetter, { lastRedrive, status, hold }: InboxRow): boolean {
+  if (lastRedrive === undefined || hold !== undefined) return false;
+  // These two have no payload to compare.
+  if (isHeld(deadLetter.message) || isFromHistory(deadLetter.message)) return false;
+  const isWaiting = status === 'parked' ? lastRedrive.isCurrent : status === 'failed' || status === 'claimed';
+  return isWaiting && lastRedrive.hash !== payloadHashOf(deadLetter);
 }

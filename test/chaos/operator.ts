@@ -16,7 +16,7 @@ export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal:
         queue,
         // No event in a run is older than the deduplication window.
         window: undefined,
-        inbox: { read: async () => undefined, messages: undefined as never },
+        inbox: { read: async () => undefined, messages: undefined as never, noteRedrive: undefined as never },
         clock: { now: () => epochMs(Date.now()) },
         interruption: signal,
         onOutcome: (_letter, { kind }) => {

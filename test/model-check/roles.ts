@@ -277,7 +277,9 @@ export const redrive = (config: Config, name: 'events' | 'outbox', processExpire
     async (context) => {
       change(context, { isFixed: true });
       const queue = createOperatorQueue({ client: context.sqs, url, isLocal: false });
-      const deps = { queue, inbox: inboxOf(context), clock: context.clock, window: days(config.dedupWindowDays) };
+      // The copies of a scenario have one payload, so noting it would add steps and no behavior.
+      const inbox = { ...inboxOf(context), noteRedrive: async () => true };
+      const deps = { queue, inbox, clock: context.clock, window: days(config.dedupWindowDays) };
       await lettersIn(context, dlq, async (held) => {
         const spares: DeadLetter[] = [];
         const onOutcome: RedriveDeps['onOutcome'] = (deadLetter, { kind }) => {

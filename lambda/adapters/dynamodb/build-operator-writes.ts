@@ -72,6 +72,19 @@ export function buildDiscard(table: string, row: InboxRow, action: OperatorActio
   };
 }
 
+/** Builds the update that notes the payload of a redrive. Its condition stops it from recreating a row that has expired. */
+export const buildNoteRedrive = (
+  table: string,
+  { key, claimToken }: Pick<InboxRow, 'key' | 'claimToken'>,
+  hash: string,
+): UpdateItemCommandInput => ({
+  TableName: table,
+  Key: encodeItem({ id: key }),
+  UpdateExpression: 'SET lastRedrive = :redrive',
+  ConditionExpression: 'attribute_exists(id)',
+  ExpressionAttributeValues: encodeItem({ ':redrive': { hash, claimToken } }),
+});
+
 /**
  * Builds the update that removes what a handler returned or threw from a row that will have no more attempts. The
  * error's name and time stay, because they decide what a new delivery does. The condition protects the steps of an

@@ -123,6 +123,13 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
   },
   discardedUpTo: { read: (row) => optional(row, 'discardedUpToMs', time), clear: () => ({ discardedUpToMs: REMOVE }) },
   discard: { read: discardOf },
+  lastRedrive: {
+    read(row) {
+      const { hash, claimToken }: Fields = Object(row['lastRedrive']);
+      return typeof hash === 'string' ? { hash, isCurrent: claimToken === row['claimToken'] } : undefined;
+    },
+    finish: ({ claim }) => (claim.notes.lastRedrive === undefined ? {} : { lastRedrive: REMOVE }),
+  },
   wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },
   clears: { read: (row) => clearsOf(row['history']) },
 };

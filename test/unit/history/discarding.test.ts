@@ -60,6 +60,28 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     expect(await stack.applied()).toEqual({});
   });
 
+  it.each([
+    ['another payload leaves', true, { e1: 1 }],
+    ['the same payload stops', false, {}],
+  ])('of a dead letter with %s a waiting redrive', async (_, isOther, applied) => {
+    const stack = await aParkedEvent({ isOff });
+    if (isOther) {
+      stack.route.error = new Permanent('no such plan');
+      await stack.deliver('e1', 'paid', { note: 'resent' }, 'app');
+      await stack.workAll();
+      stack.route.error = undefined;
+    }
+    await stack.run('dlq redrive --all');
+    if (!isOther) stack.putSpare();
+
+    const { code, notes } = await stack.run(DISCARD);
+    await stack.drain();
+
+    expect([code, await stack.applied(), stack.parked()]).toEqual([0, applied, []]);
+    expect(notes.includes('its redrive was not stopped')).toBe(isOther);
+    expect((await stack.row('e1')).lastRedrive === undefined).toBe(isOther);
+  });
+
   it('makes a later redrive skip a spare dead letter', async () => {
     const stack = await aParkedEvent({ isOff });
     await stack.run(DISCARD);
@@ -247,6 +269,18 @@ describe('dlq discard', () => {
     expect(await stack.applied()).toEqual({ e1: 1 });
   });
 
+  it('stops an event whose redrive has been parked again, whatever the payload', async () => {
+    const stack = await aParkedEvent();
+    stack.route.error = new Permanent('no such plan');
+    await stack.deliver('e1', 'paid', { note: 'resent' }, 'app');
+    await stack.workAll();
+    await stack.run('dlq redrive --all');
+    await stack.workAll();
+
+    expect((await stack.run(DISCARD)).notes).not.toContain('not stopped');
+    expect(await stack.row('e1')).toMatchObject({ discard: { isCurrent: true } });
+  });
+
   it('keeps the message if the inbox is unavailable', async () => {
     const stack = await aParkedEvent();
     stack.stage.intercept((call) => (isInboxUpdate(call) ? { before: new Error('unavailable') } : undefined));
@@ -301,6 +335,14 @@ describe('dlq discard', () => {
 
     expect(isPossiblyApplied({ ...(await stack.row('e1')), store: 'postgres' })).toBe(isPossible);
   });
+});
+
+it("noting a redrive's payload does not recreate a row that has expired", async () => {
+  const stack = await anOutage();
+
+  await stack.services.inbox.noteRedrive({ key: 'app#gone', claimToken: 'old' }, 'hash');
+
+  expect(await stack.stage.items('inbox')).toEqual([]);
 });
 
 describe('a parked repair', () => {

@@ -42,6 +42,29 @@ it('keeps a dead letter whose payload differs from the redriven one', async () =
 });
 
 it.each([
+  ['is waiting', 0, '', ['ledger#a1#1']],
+  ['has failed', 1, '', ['ledger#a1#1']],
+  ['is waiting, with --stop-replays', 0, ' --stop-replays', []],
+])('a discard of a dead letter while the redrive of another payload %s', async (_, minutes, flag, sent) => {
+  const { run, pass, release, api, clock, inQueue } = await aParkedReceipt();
+  release('fixed', { on: { paid: async (_event, work) => void work.emit('receipt', { to: 'other@example.com' }) } });
+  await run(REPLAY);
+  await pass(1);
+  api.fail();
+  clock.advance(1000);
+  await run('dlq redrive --queue outbox --all');
+  await pass(minutes);
+  api.recover();
+
+  const { code, notes } = await run(`${DISCARD}${flag}`);
+  await pass(10);
+
+  expect([code, inQueue('outboxDlq'), api.sent]).toEqual([0, [], sent]);
+  expect(notes.includes('its redrive was not stopped')).toBe(flag === '');
+  expect(notes.includes('The discard stops that too')).toBe(flag !== '');
+});
+
+it.each([
   ['warns', [REPLAY], true],
   ['does not warn', [], false],
 ])('a discard %s of the copy that a replay has emitted', async (_, lines, isWarned) => {
