@@ -220,6 +220,22 @@ describe('a package', () => {
     expect(readdirSync(out)).toContain(template);
   });
 
+  it.each<[string, string, StackProps]>([
+    ['Shop-live (account any, Region any)', 'Shop-live', {}],
+    ['Shop (account 111122223333, Region any)', 'Shop', { env: { account: ENV.account } }],
+    ['Shop (account any, Region eu-central-1)', 'Shop', { env: { region: ENV.region } }],
+  ])("writes nothing for %s to the folder of another stack's package", async (stack, id, props) => {
+    const earlier = await pack(aShop());
+    const before = [earlier.manifest(), readdirSync(earlier.out)];
+
+    const { code, noted, manifest, out } = await pack(aShop(anApp(), id, props), [], earlier.out);
+
+    expect([code, manifest(), readdirSync(out)]).toEqual([1, ...before]);
+    expect(noted).toEqual([
+      expect.stringContaining(`of Shop (account any, Region any), but this one is for ${stack}.`),
+    ]);
+  });
+
   it("does not overwrite another tool's manifest", async () => {
     const { code, noted, text } = await pack(aShop(), [], aFolderWith({ 'manifest.json': '{}' }));
 
