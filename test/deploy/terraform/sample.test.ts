@@ -34,7 +34,7 @@ let place: DeployTarget;
 let account: Awaited<ReturnType<typeof openAccount>>;
 let first: BuiltPackage;
 
-const tofu = (args: string) =>
+const tofu = (args: string, env: NodeJS.ProcessEnv = {}) =>
   succeed(`tofu ${args} -no-color`, folder, {
     ...place.environment,
     HOME: folder,
@@ -42,6 +42,7 @@ const tofu = (args: string) =>
     TF_INPUT: '0',
     TF_VAR_stack: 'Webhooks',
     TF_VAR_asset_bucket: BUCKET,
+    ...env,
   });
 
 function apply(built: BuiltPackage): Promise<string> {
@@ -77,6 +78,14 @@ it('deploys a package, upgrades it and rolls it back, and recognizes duplicates 
 
   expect(await tofu('output -raw stripe_url')).toMatch(/\/webhooks\/stripe$/);
   expect(await apply(first)).toContain('No changes.');
+});
+
+it("uses the domain of the Region's partition in the template's URL", async () => {
+  unpack(first, join(folder, 'package'));
+
+  const plan = await tofu('plan -state=empty.tfstate', { AWS_REGION: 'cn-north-1' });
+
+  expect(plan).toContain(`"https://s3.cn-north-1.amazonaws.com.cn/${BUCKET}/${first.manifest.template}"`);
 });
 
 it("refuses another stage's package", async () => {
