@@ -24,6 +24,7 @@ import {
   Stack,
   type StackProps,
   Stage,
+  Tags,
 } from 'aws-cdk-lib';
 import { Vpc } from 'aws-cdk-lib/aws-ec2';
 import { DockerImageAsset } from 'aws-cdk-lib/aws-ecr-assets';
@@ -133,6 +134,15 @@ describe('a package', () => {
       parameters: ['AssetBucket', 'PackageTemplate', 'Table'],
       tags: { team: 'billing' },
     });
+  });
+
+  it("has the tags of Tags.of() in its template, but not those of the stack's tags prop", async () => {
+    const stack = aShop(anApp({ '@aws-cdk/core:explicitStackTags': true }), 'Shop', { tags: { team: 'billing' } });
+    Tags.of(stack).add('app', 'shop');
+
+    const { Resources } = (await pack(stack)).template();
+
+    expect(Object.values(Resources)).toMatchObject([{ Properties: { Tags: [{ Key: 'app', Value: 'shop' }] } }]);
   });
 
   it('has a stack policy that denies only replacing or deleting a table', async () => {
