@@ -11,12 +11,12 @@ import { standardDelivery } from './official-senders.ts';
 const ROOT = resolve(import.meta.dirname, '../..');
 
 /**
- * A CDK app with a receiver in a VPC, an unrelated function that must not be bundled, a table from another stack and an
- * imported table.
+ * A CDK app with a receiver in a VPC, an unrelated function that must not be bundled, a table from another stack and two
+ * imported tables.
  */
 const APP = `
   import { mkdirSync } from 'node:fs';
-  import { App, DockerImage, Stack } from 'aws-cdk-lib';
+  import { App, CfnParameter, DockerImage, Stack } from 'aws-cdk-lib';
   import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
   import { Vpc } from 'aws-cdk-lib/aws-ec2';
   import { Code, Function as LambdaFunction, Runtime } from 'aws-cdk-lib/aws-lambda';
@@ -34,11 +34,12 @@ const APP = `
   const tryBundle = () => { throw new Error('what is left out was built') };
   const code = Code.fromAsset('mailer', { bundling: { image: DockerImage.fromRegistry('none'), local: { tryBundle } } });
   const mailer = new LambdaFunction(shop, 'Mailer', { runtime: Runtime.PYTHON_3_13, handler: 'index.handler', code });
+  const audit = TableV2.fromTableArn(shop, 'Audit', new CfnParameter(shop, 'AuditArn').valueAsString);
   new Oncehook(shop, 'Webhooks', {
     entry: 'webhooks.ts',
     path: '/hooks',
     vpc: new Vpc(shop, 'Vpc'),
-    tables: { orders, stock: TableV2.fromTableName(shop, 'Stock', 'prod-stock') },
+    tables: { orders, audit, stock: TableV2.fromTableName(shop, 'Stock', 'prod-stock') },
     environment: { MAILER: mailer.addFunctionUrl().url },
     secrets: { mail: new Secret(shop, 'Mail'), crm: Secret.fromSecretNameV2(shop, 'Crm', 'prod/crm') },
   });
@@ -51,6 +52,7 @@ const entry = (note: string) => `
     const keys = { mail: (await secret('mail')).length, crm: await secret('crm'), note: '${note}' };
     work.write({ Put: { TableName: tables.orders, Item: { customer: 'jo', placedAt: event.body.data.at, ...keys } } });
     work.write({ Put: { TableName: tables.stock, Item: { sku: 'socks' } } });
+    work.write({ Put: { TableName: tables.audit, Item: { id: event.id } } });
   };
 
   export const sources = defineSources({ shop: { provider: standardWebhooks(), on: { 'order.placed': reserve } } });
@@ -73,7 +75,10 @@ beforeAll(async () => {
     directory,
     watch: true,
     schedules: false,
-    tables: { stock: { partition: { name: 'sku', type: 'S' }, sort: undefined } },
+    tables: {
+      stock: { partition: { name: 'sku', type: 'S' }, sort: undefined },
+      audit: { partition: { name: 'id', type: 'S' }, sort: undefined },
+    },
     secrets: { crm: 'crm-key' },
     onNotice: (notice) => {
       notices.push(notice);
@@ -107,6 +112,7 @@ it("applies an event once to the tables of an existing app, using the app's secr
   expect(notices.filter(({ kind }) => kind === 'warning').map(({ text }) => text)).toEqual([
     'not emulated: Shop/Mailer, Shop/Vpc',
     expect.stringMatching(/^the environment variable MAILER refers to Mailer/),
+    expect.stringMatching(/^the environment variable ONCEHOOK_TABLE_audit refers to AuditArn/),
   ]);
 });
 

@@ -11,6 +11,7 @@ import { readAssembly } from '../../packages/local/template/assembly.ts';
 import { extractReceiver } from '../../packages/local/template/extract-receiver.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
 import { findReceiver } from '../../packages/local/template/receiver.ts';
+import { createResolver, placeholderValue } from '../../packages/local/template/resolver.ts';
 import { readStackSpec } from '../../packages/local/template/stack-spec.ts';
 import { aFolder } from './a-folder.ts';
 import { aStack, EVERYTHING } from './a-stack.ts';
@@ -151,15 +152,22 @@ it('a receiver in a nested stack is extracted with the resources that it referen
   expect(receiver.tables).toEqual({ orders: { Ref: spec.tables[0]?.logicalId } });
 });
 
-it('a function may use a table whose name is a parameter', async () => {
-  const app = anApp();
-  const { shop, api } = addShop(app);
-  const orders = TableV2.fromTableName(shop, 'Named', new CfnParameter(shop, 'OrdersTable').valueAsString);
-  new AReceiver(shop, 'Others', { api, orders });
+const aParameter = (stack: Stack): string => new CfnParameter(stack, 'OrdersTable').valueAsString;
 
-  const { spec } = await take(app, 'Shop/Others');
+it.each<[string, (shop: Stack, own: ITable) => ITable]>([
+  ['name is a parameter', (shop) => TableV2.fromTableName(shop, 'Outside', aParameter(shop))],
+  ['ARN is a parameter', (shop) => TableV2.fromTableArn(shop, 'Outside', aParameter(shop))],
+  ['ARN is an export of another app', (shop) => TableV2.fromTableArn(shop, 'Outside', Fn.importValue('orders'))],
+  ['ARN comes from another stack', (shop, own) => TableV2.fromTableArn(shop, 'Outside', own.tableArn)],
+])('a function may use an imported table whose %s', async (_, importTable) => {
+  const app = anApp();
+  const { shop, api, orders } = addShop(app);
+  new AReceiver(shop, 'Others', { api, orders: importTable(shop, orders) });
+
+  const { spec, template, receiver } = await take(app, 'Shop/Others');
 
   const name = spec.functions[0]?.environment['ONCEHOOK_TABLE_orders'];
+  expect(createResolver(template, PLACE, placeholderValue).text(receiver.tables['orders'], 'orders')).toBe(name);
   expect(JSON.stringify(spec.roles)).toContain(`"arn:aws:dynamodb:${LOCAL_REGION}:${LOCAL_ACCOUNT_ID}:table/${name}"`);
 });
 

@@ -1,4 +1,5 @@
 import type { SynthesizedStack } from './assembly.ts';
+import { withLocalTableArns } from './local-tables.ts';
 import { withLocalTargets } from './local-targets.ts';
 import type { FoundReceiver, Receiver } from './receiver.ts';
 import { isKnown } from './resource-types.ts';
@@ -127,12 +128,14 @@ export function extractReceiver(
     }
   }
   const targets = recordOf(adopt(receiver.targets, home));
-  const local = withLocalTargets({ ...home, resources: taken }, targets);
+  const tables = recordOf(adopt(receiver.tables, home));
+  const withArns = withLocalTableArns({ ...home, resources: taken }, tables);
+  const local = withLocalTargets(withArns.template, targets);
   return {
     template: local.template,
     receiver: {
       ...receiver,
-      tables: recordOf(adopt(receiver.tables, home)),
+      tables: withArns.tables,
       queues: { ...recordOf(adopt(receiver.queues, home)), ...local.queues },
       buckets: recordOf(adopt(receiver.buckets, home)),
       secrets: recordOf(adopt(receiver.secrets, home)),
