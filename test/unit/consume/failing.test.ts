@@ -191,13 +191,16 @@ describe('a message whose handler throws RetryLater', () => {
     expect(await rows()).toMatchObject([{ status: 'failed', attempts: 0, failures: 0 }]);
   });
 
-  it('waits at most the SQS visibility limit at a time, and is dead-lettered after a day', async () => {
+  it('is attempted again within the SQS visibility limit, and is dead-lettered after a day', async () => {
     const { put, runFor, queue, kinds } = await aConsumer(throwing(new RetryLater(86_400, 'tomorrow')));
     put();
 
-    await runFor(2 * (12 * HOUR - 15 * MINUTE) - 1);
-    expect(kinds()).toEqual(['retry-later', 'retry-later']);
-    await runFor(1);
+    for (const attempts of [1, 2]) {
+      await runFor(12 * HOUR - 15 * MINUTE - 1);
+      expect([kinds(), queue.deadLetters]).toEqual([Array(attempts).fill('retry-later'), []]);
+      await runFor(1);
+      expect(kinds()).toHaveLength(attempts + 1);
+    }
 
     expect(queue.deadLetters).toMatchObject([{ attributes: { reason: 'retry-later-too-long' } }]);
   });
