@@ -33,6 +33,8 @@ describe('events erase', () => {
 
   it('ends with commands that still stop a message after its tag has been erased', async () => {
     const { run, api, pass, services } = await failedReceipts();
+    const row = async () => JSON.stringify(await services.inbox.read('outbox:#ledger#a1#1'));
+    expect(await row()).toContain('503');
 
     const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
     const after = notes.slice(notes.indexOf('1 event erased'));
@@ -41,7 +43,7 @@ describe('events erase', () => {
     await pass(10);
 
     expect(api.sent).toEqual(['ledger#b1#1']);
-    expect(JSON.stringify(await services.inbox.read('outbox:#ledger#a1#1'))).not.toContain('503');
+    expect(await row()).not.toContain('503');
   });
 
   it('says before it asks that --inbox cannot be added to a tag afterward', async () => {
@@ -118,5 +120,8 @@ describe('events erase --inbox', () => {
     await deliver('e1', 'broken', {}, 'ledger');
 
     expect([seen && (await services.inbox.eraseResults(seen)), await steps()]).toEqual([false, ['contact']]);
+
+    const current = await services.inbox.read('ledger#e1');
+    expect([current && (await services.inbox.eraseResults(current)), await steps()]).toEqual([true, []]);
   });
 });

@@ -27,6 +27,7 @@ describe('events list --message-status', () => {
     expect(await list('consumed')).toEqual(['sent']);
     expect(await list('emitted')).toEqual(['new']);
     expect(await list('failed --tag cus_7')).toEqual(['failing']);
+    expect(await list('failed --tag cus_8')).toEqual([]);
     expect(await list('failed --source shop')).toEqual([]);
   });
 
@@ -36,7 +37,10 @@ describe('events list --message-status', () => {
     stage.intercept((call) => void (isHistoryCall(call) && calls.push(call.name)));
 
     expect(await json('events list --message-status failed')).toHaveLength(1);
-    expect(calls.filter((name) => name.includes('Query'))).toEqual([]);
+    expect(calls).not.toContain('QueryCommand');
+
+    await json('events list --message-status consumed');
+    expect(calls).toContain('QueryCommand');
   });
 
   it('finds a message whose ID is too long for its key', async () => {
@@ -58,6 +62,8 @@ describe('events list --message-status', () => {
     const { call } = await fourReceipts({ isOff });
 
     expect(idsOf((await call('events?messageStatus=failed')).events)).toEqual(['failing']);
+    expect(idsOf((await call('events?messageStatus=failed&q=failing')).events)).toEqual(['failing']);
+    expect(idsOf((await call('events?q=sent')).events)).toEqual(['sent']);
     expect((await call('events?messageStatus=failed&q=sent')).events).toEqual([]);
   });
 });
