@@ -121,7 +121,13 @@ function statusConsequence(
               `alsoOnce name: ${suggest('inbox clear --reason TEXT', ALSO_SOURCE, 'NAME')}`,
           ];
     case 'parked':
-      if (discard?.isCurrent === true) return ['The event was discarded.'];
+      if (discard?.isCurrent === true) {
+        return source === OUTBOX_SOURCE
+          ? [
+              'The message was discarded, and its copies may be gone. Clearing does not send it again: replay its event.',
+            ]
+          : ['The event was discarded.'];
+      }
       return [`The event is parked. To retry it without the provider, use: ${suggestRedrive({ source, eventId })}`];
     case 'failed':
       return [`The event can already be retried. Its ${attempts} attempts will no longer count.`];

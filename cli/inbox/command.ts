@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -229,7 +229,10 @@ async function clear(named: EventName, options: ClearOptions, context: Context):
   for (const line of consequencesOf(record, hasOrder)) terminal.note(`- ${line}`);
   await confirm(terminal, `Clear ${nameOf(record.row)}?`, options.yes === true);
   const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
-  return reportClear(record.row, entry, redeliveryAdvice(source, record.row.eventId), options, context);
+  // A discarded message has no dead letter to redrive.
+  const isGone = sourceName === OUTBOX_SOURCE && record.row.discard?.isCurrent === true;
+  const advice = isGone ? 'replay its event' : redeliveryAdvice(source, record.row.eventId);
+  return reportClear(record.row, entry, advice, options, context);
 }
 
 function reportClear(

@@ -54,16 +54,16 @@ const whenStopped = (row: InboxRow): string[] => [
 ];
 
 /**
- * Holds a message. Its row is `failed` until the consumer has sent the dead letter. A discarded row loses its hash, so
- * that the discarded copies are still dropped.
+ * Holds a message. Its row is `failed` until the consumer has sent the dead letter. A cleared or discarded row loses its
+ * hash, which shows that no copy has returned since. The discarded copies are then still dropped.
  */
-export const buildHold = (target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput =>
-  change(
-    target,
-    row,
-    { ...held(row.key, action, target.token), ...(row.discard?.isCurrent === true && { bodyHash: '' }) },
-    whenStopped(row),
-  );
+export function buildHold(target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput {
+  const isCleared = row.status === 'cleared';
+  const hash = (isCleared || row.discard?.isCurrent === true) && { bodyHash: '' };
+  // A clear by release 0.4 leaves the discard's time on the row.
+  const removes = [...whenStopped(row), ...(isCleared ? ['discardedUpToMs'] : [])];
+  return change(target, row, { ...held(row.key, action, target.token), ...hash }, removes);
+}
 
 /** Stops the copies of a parked message that wait in the queue, such as a redrive. The row cannot show if there are any. */
 export const buildParkAgain = (target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput =>
@@ -95,12 +95,26 @@ export function buildCreateHeld(
 export const buildRequestRetry = (target: Target, row: InboxRow): UpdateItemCommandInput =>
   change(target, row, { retryRequestedBy: target.token }, []);
 
-/** Ends a hold, and restarts the attempts and the retry period as a redrive does. */
-export const buildReleaseHold = (target: Target, row: InboxRow): UpdateItemCommandInput =>
-  change(target, row, { status: 'failed', attempts: 0, failures: 0 }, [
+/**
+ * Ends a hold, and restarts the attempts and the retry period as a redrive does.
+ *
+ * A row that was discarded or cleared returns to that state if no copy has returned since. There may be no copy at all,
+ * and as `failed`, the row would wait for one forever. A copy that is not discarded restarts either state.
+ */
+export function buildReleaseHold(target: Target, row: InboxRow): UpdateItemCommandInput {
+  const { bodyHash, discardedUpTo, wasCleared } = row;
+  if (bodyHash === '' && discardedUpTo !== undefined) {
+    // The hold has overwritten the discard's operator and reason.
+    const discard = { at: discardedUpTo, by: 'unknown', reason: 'restored after a hold' };
+    return buildDiscardMessage(target, { ...row, operatorPark: undefined }, discard, discardedUpTo);
+  }
+  const isCleared = bodyHash === '' && wasCleared === true;
+  return change(target, row, { status: isCleared ? 'cleared' : 'failed', attempts: 0, failures: 0 }, [
     ...whenStopped(row),
     ...lastErrorParts(row, 'failingSince'),
+    ...(isCleared ? ['attention'] : []),
   ]);
+}
 
 /** Discards every copy of a message that was created at or before `upTo`. */
 export const buildDiscardMessage = (

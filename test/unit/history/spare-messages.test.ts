@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Permanent } from '../../../lambda/oncehook.ts';
 import { aMailer } from './a-mailer.ts';
 
@@ -119,6 +119,62 @@ it('a replay restores a message that was discarded by mistake', async () => {
   await pass(1);
 
   expect(api.sent).toEqual(['ledger#a1#1']);
+});
+
+describe('a park and a redrive of a discarded message', () => {
+  const CLEAR = 'inbox clear outbox: ledger#a1#1 --reason mistake --yes';
+
+  async function aDiscardedReceipt() {
+    const m = await aParkedReceipt();
+    m.api.recover();
+    await m.run(DISCARD);
+    m.clock.advance(1000);
+    return {
+      ...m,
+      async parkAndRedrive() {
+        await m.run('events park ledger a1 --messages --reason wait --yes');
+        expect(await m.json('dlq redrive --queue outbox --all')).toMatchObject([{ kind: 'redriven' }]);
+        await m.pass(10);
+      },
+      withStatus: (status: string) => m.json(`events list --message-status ${status}`),
+    };
+  }
+
+  it('leave it cleared after `inbox clear`, which says that only a replay sends it', async () => {
+    const { run, parkAndRedrive, withStatus, json, pass, api } = await aDiscardedReceipt();
+    const { notes, printed } = await run(CLEAR);
+
+    await parkAndRedrive();
+
+    expect(await withStatus('cleared')).toHaveLength(1);
+    expect(await json('inbox list --status failed')).toEqual([]);
+    expect(notes).toContain('Clearing does not send it again');
+    expect(printed).toContain('To redeliver it: replay its event');
+    await run(REPLAY);
+    await pass(1);
+    expect(api.sent).toEqual(['ledger#a1#1']);
+  });
+
+  it('leave it discarded after a replay that omits it', async () => {
+    const { run, release, workAll, parkAndRedrive, withStatus } = await aDiscardedReceipt();
+    release('silent', { on: { paid: async () => {} } });
+    await run(REPLAY);
+    await workAll();
+
+    await parkAndRedrive();
+
+    expect(await withStatus('discarded')).toHaveLength(1);
+  });
+
+  it("let a replay's copy run", async () => {
+    const { run, workAll, parkAndRedrive, api } = await aDiscardedReceipt();
+    await run(REPLAY);
+    await workAll();
+
+    await parkAndRedrive();
+
+    expect(api.sent).toEqual(['ledger#a1#1']);
+  });
 });
 
 it('a discard with --possibly-applied needs no access to the inbox', async () => {
