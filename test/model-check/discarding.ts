@@ -1,10 +1,25 @@
 /** The scenarios of `dlq discard`. None has a delivery that follows the discard, so a discard must be final. */
+import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
+import { clearEvent } from '../../cli/inbox/clear.ts';
+import { decodeEnvelope, encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { messagesIn } from '../support/memory-sqs/queues.ts';
 import type { Role } from './actor.ts';
 import { fixCause } from './control.ts';
 import type { Scenario } from './explore.ts';
 import { countOf, leftOver, times } from './final-state-checks.ts';
-import { config, cueOf, DISCARD_REASON, delivery, discard, pause, redrive, WORK_HIDDEN_MS, worker } from './roles.ts';
+import {
+  config,
+  cueOf,
+  DISCARD_REASON,
+  delivery,
+  discard,
+  inboxOf,
+  operator,
+  pause,
+  redrive,
+  WORK_HIDDEN_MS,
+  worker,
+} from './roles.ts';
 import { change, EMPTY, type State } from './state.ts';
 
 const queued = (type: string): Role => delivery('queued', JSON.stringify({ id: 'e1', type }));
@@ -41,6 +56,25 @@ const PARKED = [queued('broken'), worker, pause(60_000)];
 /** The operator's clock is ahead by more than a lease, so a running attempt seems to have crashed. */
 const hastyDiscard: Role = { ...discard, name: 'operator hasty discard', aheadMs: WORK_HIDDEN_MS };
 
+/** The two writes of `events replay`, with the dead letter as its stored payload. It refuses a discarded event. */
+const replay: Role = operator('replay', async (context) => {
+  const [deadLetter] = messagesIn(context, config.eventsDlqUrl);
+  const inbox = inboxOf(context);
+  const seen = await inbox.read('queued#e1');
+  if (deadLetter === undefined || seen === undefined || seen.row.discard !== undefined) return;
+  await clearEvent(inbox, context.clock, seen, { by: 'ops', reason: 'again' });
+  const body = encodeEnvelope({ ...decodeEnvelope(deadLetter.body), wait: undefined });
+  const queue = createOperatorQueue({ client: context.sqs, url: config.eventsQueueUrl, isLocal: false });
+  await queue.send({ body, attributes: {}, fifo: undefined, tenant: 'queued' });
+});
+
+/** Checks that no row records both a replay and a discard: whichever comes first makes the other leave the row. */
+function replayStands(state: State): readonly string[] {
+  const rows = [...(state.tables[config.inboxTable]?.values() ?? [])];
+  const isStopped = rows.some((row) => row['history'] !== undefined && row['operatorPark'] !== undefined);
+  return isStopped ? ['overwritten: a discard and a replay both changed the row'] : [];
+}
+
 export const DISCARD_SCENARIOS: readonly Scenario[] = [
   scenario('a discard against a waiting copy', [discard, worker], [...PARKED, queued('broken'), fixCause]),
   scenario(
@@ -54,4 +88,8 @@ export const DISCARD_SCENARIOS: readonly Scenario[] = [
     [...PARKED, redrive(config, 'events'), spareOf(config.eventsQueueUrl)],
   ),
   scenario('a discard against a commit', [worker, hastyDiscard], [queued('credit'), spareOf(config.eventsQueueUrl)]),
+  {
+    ...scenario('a discard against a replay', [discard, replay], [...PARKED, fixCause]),
+    judge: (state) => [...replayStands(state), ...times(0, 1)(state), ...discardStands(state), ...leftOver(state)],
+  },
 ];

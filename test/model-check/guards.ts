@@ -248,6 +248,7 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'discard: the row stops a waiting redrive': guard(asPlainPark, 'a discard against a waiting redrive', 'none', 'final'),
   'discard: it replaces the claim token': guard(keepingToken, 'a discard against a waiting copy', 'none', 'final'),
   'discard: the claim token is unchanged': guard(condition('claimToken = :token', discards), 'a discard against the takeover of a crashed attempt', 'none', 'I3'),
+  'discard: no replay has cleared the row': guard(condition('#status = :seen', discards), 'a discard against a replay', 'none', 'overwritten'),
   'discard: the status is unchanged': guard(condition('#status = :seen', discards), 'a discard against a commit', 'none', 'final'),
   'parking: the DLQ message is sent before the row is parked': guard({ order: sends('/events-dlq') }, PARKED, 'killed after', 'I2'),
   'redrive: the message is queued before it is deleted from the DLQ': guard({ order: sends('/events') }, PARKED, 'killed after', 'I2'),
