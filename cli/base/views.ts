@@ -68,6 +68,13 @@ export interface QueueDepths {
   readonly deliveries: number;
 }
 
+/** The outbox messages that an operator has parked, and that are not in the DLQ yet. */
+export interface HeldCount {
+  readonly count: number;
+  /** Set if only a part of the failed messages was read, so that `count` is a lower bound. */
+  readonly isCapped: boolean;
+}
+
 /** The queues that carry what handlers emit. */
 export type MessageQueue = 'outbox' | 'deliveries';
 

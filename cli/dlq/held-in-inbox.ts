@@ -13,6 +13,9 @@ import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import { isExpectedError } from '../base/expected-error.ts';
+import { plural } from '../base/printable.ts';
+import { suggestInResult } from '../base/suggest.ts';
+import type { HeldCount } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { HELD_PREFIX, isHeld, readDeadLetter, rowKeysOf } from './read-dead-letter.ts';
@@ -69,10 +72,29 @@ export function withHolds(
 export const countHeld = async (services: Services): Promise<number> =>
   (await readHeld(services, await failedKeys(services))).length;
 
+/** Keeps a summary fast during an outage, when very many messages have failed. */
+const MAX_SAMPLED = 1000;
+
+/** Like {@link countHeld}, but reads at most `limit` rows. @throws UserError if DynamoDB fails. */
+export async function sampleHeld(services: Services, limit = MAX_SAMPLED): Promise<HeldCount> {
+  const { keys, isComplete } = await services.inbox.firstAttentionKeys('failed', MAX_SAMPLED);
+  const messageKeys = keys.filter(isMessageKey);
+  const { length } = await readHeld(services, messageKeys.slice(0, limit));
+  return { count: length, isCapped: !isComplete || messageKeys.length > limit };
+}
+
+/** One line with the command that lists the held messages, or no line if there are none. */
+export function describeHeld({ count, isCapped }: HeldCount): readonly string[] {
+  if (count === 0) return [];
+  const messages = `${isCapped ? 'at least ' : ''}${plural(count, 'parked outbox message')}`;
+  return [`${messages} not yet in the DLQ. See: ${suggestInResult('dlq list --queue outbox')}`];
+}
+
+const isMessageKey = (key: string): boolean => key.startsWith(inboxKey(OUTBOX_SOURCE, ''));
+
 async function failedKeys({ inbox }: Services): Promise<readonly string[]> {
   const keys: string[] = [];
-  for await (const page of inbox.attentionPages('failed'))
-    keys.push(...page.filter((key) => key.startsWith(inboxKey(OUTBOX_SOURCE, ''))));
+  for await (const page of inbox.attentionPages('failed')) keys.push(...page.filter(isMessageKey));
   return keys;
 }
 

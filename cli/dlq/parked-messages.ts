@@ -12,6 +12,7 @@ import type { MessageQueue, ParkedMessage, ParkedMessages, QueueDepths } from '.
 import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { readConsumerRows } from '../records/messages.ts';
+import { describeHeld, sampleHeld } from './held-in-inbox.ts';
 import { holdMessages } from './hold-messages.ts';
 import { withUnqueued } from './open-dlq.ts';
 import type { DeadLetter, DlqName } from './read-dead-letter.ts';
@@ -42,12 +43,14 @@ export function describeParked({ deadLetters, outbox, deliveries }: QueueDepths,
 
 /** Points from a list of one dead-letter queue to the others. */
 export async function noteOtherQueues(
-  deployment: Deployment,
+  services: EventServices,
   listed: DlqName,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
   try {
-    for (const line of describeParked(await countParked(deployment), listed)) terminal.note(line);
+    for (const line of describeParked(await countParked(services.deployment), listed)) terminal.note(line);
+    if (listed !== 'outbox')
+      for (const line of describeHeld(await sampleHeld(services))) terminal.note(`Held: ${line}`);
   } catch (error) {
     if (!isExpectedError(error)) throw error;
     terminal.note(`The other dead-letter queues could not be checked. ${oneLine(error)}`);

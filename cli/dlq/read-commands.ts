@@ -67,7 +67,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const name = options.queue === 'events' ? 'the DLQ' : `the DLQ of the ${options.queue} queue`;
   const none = isAll ? `No messages are visible in ${name}.` : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
-  await noteOtherQueues(services.deployment, options.queue, terminal);
+  await noteOtherQueues(services, options.queue, terminal);
   if (missed === undefined) return EXIT.done;
   terminal.note(missed);
   return EXIT.unexpected;

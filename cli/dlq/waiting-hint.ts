@@ -73,7 +73,7 @@ async function pointToMessages(
     const command = suggest('dlq show --queue outbox', messageId);
     terminal.note(printable(`The event's message ${topic} is parked. See: ${command}`));
   }
-  if (parked.length === 0) await noteOtherQueues(deployment, queue, terminal);
+  if (parked.length === 0) await noteOtherQueues(services, queue, terminal);
 }
 
 /** The inbox key of an event in one source. `id` may already start with that source. */

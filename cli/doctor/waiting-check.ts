@@ -10,6 +10,7 @@ import { groupBy } from '../base/group-by.ts';
 import { plural } from '../base/printable.ts';
 import { suggestInResult } from '../base/suggest.ts';
 import type { Backlog, SourceBacklog } from '../base/views.ts';
+import { describeHeld, sampleHeld } from '../dlq/held-in-inbox.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { type KnownEvent, summaryOf } from '../records/event-summary.ts';
 import { isOwnSource } from '../records/find-event.ts';
@@ -34,10 +35,11 @@ export async function checkWaiting(
   recentStart: () => Promise<EpochMs>,
 ): Promise<readonly Finding[]> {
   const now = services.clock.now();
-  const [{ backlog, sample }, { rows }, slotWaits] = await Promise.all([
+  const [{ backlog, sample }, { rows }, slotWaits, held] = await Promise.all([
     readBacklog(services),
     services.inbox.sampleAttention('parked'),
     services.inbox.slotWaits(now),
+    sampleHeld(services),
   ]);
   const waitingOf = groupBy(sample, (event) => summaryOf(event).source);
   // Parked events are checked too, because a handler that throws `Permanent` for every event leaves no event waiting.
@@ -70,6 +72,7 @@ export async function checkWaiting(
     ...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]),
     ...checkStopped(parked),
     ...(backlog.messages === undefined ? [] : [checkMessages(backlog.messages, now)]),
+    ...describeHeld(held).map((detail) => warn('held messages', detail)),
     ...slotWaits.map((each) => checkSlots(each, now)),
     ...(await checkDatabase(sample, recentStart)),
   ];

@@ -49,7 +49,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   if (listed === 0) await explainNoMatch(terminal);
   const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
   terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
-  if (filter.status === 'parked') await noteOtherQueues(services.deployment, 'events', terminal);
+  if (filter.status === 'parked') await noteOtherQueues(services, 'events', terminal);
   return EXIT.done;
 }
 

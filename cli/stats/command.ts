@@ -4,6 +4,7 @@ import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { periodOf } from '../aws/metrics.ts';
 import { requireSourceName } from '../base/known-source.ts';
+import { describeHeld, sampleHeld } from '../dlq/held-in-inbox.ts';
 import { countParked, describeParked } from '../dlq/parked-messages.ts';
 import { openEventServices } from '../records/event-services.ts';
 import { asJsonLine } from '../records/report.ts';
@@ -76,13 +77,17 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
     async () => (await readBacklog(await openEventServices(deployment, clock), options.source)).backlog,
   );
   const parked = await optional('Parked events and messages', context, () => countParked(deployment));
+  const held = await optional('Held messages', context, async () =>
+    sampleHeld(await openEventServices(deployment, clock)),
+  );
   if (options.json === true) {
-    terminal.print(asJsonLine({ ...statsAsJson(total), waiting, parked }));
+    terminal.print(asJsonLine({ ...statsAsJson(total), waiting, parked, held }));
     return EXIT.done;
   }
   for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);
   if (waiting !== null) for (const line of ['', ...backlogAsText(waiting, clock.now())]) terminal.print(line);
   if (parked !== null) for (const line of describeParked(parked)) terminal.print(line);
+  if (held !== null) for (const line of describeHeld(held)) terminal.print(`Held: ${line}`);
   return EXIT.done;
 }
 

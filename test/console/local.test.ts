@@ -326,7 +326,7 @@ it('shows a parked message on the overview, in a search and under Parked, and re
   await expectMain(page).toContain('Messages consumed receipt.requested');
 });
 
-it('shows a held message under Parked, and discards it', async () => {
+it('shows a held message on the overview and under Parked, and discards it', async () => {
   const { endpoints, region, credentials, tables } = aws;
   const client = new DynamoDBClient({ endpoint: endpoints.dynamodb, region, credentials: { ...credentials } });
   const { messages } = createOperatorInbox({ client, table: tables['inbox'] ?? '', isLocal: true });
@@ -337,7 +337,9 @@ it('shows a held message under Parked, and discards it', async () => {
     'forever',
   );
   client.destroy();
-  const page = await open('parked');
+  const page = await open('overview');
+  await expectMain(page).toMatch(/Parked: .*1 message/);
+  await click(page, 'Review and redrive');
 
   await click(page.getByRole('article').filter({ hasText: 'evt_held' }), 'Discard');
   await page.getByLabel('Reason').fill('erased');

@@ -19,7 +19,7 @@ import {
   type SampleResult,
   type Session,
 } from '../../base/views.ts';
-import { countHeld } from '../../dlq/held-in-inbox.ts';
+import { countHeld, sampleHeld } from '../../dlq/held-in-inbox.ts';
 import { countParked, listParkedMessages } from '../../dlq/parked-messages.ts';
 import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
 import { readEffects } from '../../records/effects.ts';
@@ -189,6 +189,7 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
     c.json(await listParkedMessages(await services(), parse(MESSAGE_QUEUE, c.req.query()).queue)),
   );
   app.get('/held-messages', async (c) => c.json<number>(await countHeld(await services())));
+  app.get('/held-sample', async (c) => c.json(await sampleHeld(await services())));
   app.get('/waiting', async (c) => c.json<Backlog>((await readBacklog(await services())).backlog));
   app.get('/parked', async (c) => c.json<ParkedEvents>(await listParked(await services())));
   app.post('/redrive', async (c) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { describeHeld, sampleHeld } from '../../../cli/dlq/held-in-inbox.ts';
 import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
@@ -208,7 +209,7 @@ describe('events park --messages', () => {
     expect(await park('--all --limit 1')).toHaveLength(1);
     expect(await park('--all')).toHaveLength(1);
     expect(await run('events park --messages --all --yes')).toMatchObject({ code: 0, printed: [] });
-    expect((await run('doctor --no-probes')).printed.join('\n')).not.toContain('outbox messages');
+    expect((await run('doctor --no-probes')).printed.join('\n')).not.toContain('messages waiting');
   });
 
   it('gives a reason for skipping that suits any number of messages', async () => {
@@ -313,6 +314,41 @@ describe.each(['retry', 'park'])('events %s', (command) => {
     const { code, notes } = await run(`events ${command} --messages --all --yes`);
 
     expect([code, notes]).toEqual([1, expect.stringContaining('deployed by an earlier release')]);
+  });
+});
+
+describe('a held message', () => {
+  const HELD = /1 parked outbox message not yet in the DLQ\. See: npx oncehook dlq list --queue outbox/;
+
+  it.each(['doctor --no-probes', 'stats', 'stats --source shop', 'dlq list', 'events list --status parked'])(
+    'is named by %s until it reaches the DLQ, with the same exit code',
+    async (line) => {
+      const { run, park, pass } = await anOutage();
+      const before = await run(line);
+      await park('a1');
+
+      const { code, printed, notes } = await run(line);
+      await pass(10);
+
+      expect([code, [...printed, notes].join('\n')]).toEqual([before.code, expect.stringMatching(HELD)]);
+      expect(JSON.stringify(await run(line))).not.toContain('not yet in the DLQ');
+    },
+  );
+
+  it('is counted apart from the DLQ in the JSON of stats', async () => {
+    const { json, park } = await anOutage();
+    await park('a1');
+
+    expect(await json('stats')).toMatchObject([{ parked: { outbox: 0 }, held: { count: 1, isCapped: false } }]);
+  });
+
+  it('is counted as a lower bound if more messages have failed than are read', async () => {
+    const { park, deployment, clock } = await anOutage();
+    await park('--all');
+    const services = { inbox: await deployment.inbox(), clock };
+
+    expect(await sampleHeld(services, 2)).toEqual({ count: 2, isCapped: false });
+    expect(describeHeld(await sampleHeld(services, 1))).toEqual([expect.stringMatching(/^at least 1 parked/)]);
   });
 });
 

@@ -1,5 +1,12 @@
 import type { VNode } from 'preact';
-import { type Alarm, PERIODS, type QueueDepths, type SourceTraffic, type Traffic } from '../../../base/views.ts';
+import {
+  type Alarm,
+  type HeldCount,
+  PERIODS,
+  type QueueDepths,
+  type SourceTraffic,
+  type Traffic,
+} from '../../../base/views.ts';
 import { Chart, sum } from '../components/chart.tsx';
 import { Card, PageHeading } from '../components/layout.tsx';
 import { Loaded } from '../components/states.tsx';
@@ -19,6 +26,7 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
   const refreshMs = session.isLocal ? session.refreshMs : CLOUDWATCH_REFRESH_MS;
   const traffic = useResource<Traffic>(withQuery('api/traffic', { period }), refreshMs);
   const queues = useResource<QueueDepths>('api/queues', refreshMs);
+  const held = useResource<HeldCount>('api/held-sample', refreshMs);
   const { timesMs = [], sources = [] } = traffic.data ?? {};
   const periods = (
     <nav class="segments" aria-label="Period">
@@ -45,7 +53,8 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
           command={session.sources.find(({ name }) => name === each.source)?.showSecret}
         />
       ))}
-      <Loaded resource={queues}>{(depths) => <ParkedNotice {...depths} />}</Loaded>
+      <Loaded resource={queues}>{(depths) => <ParkedNotice {...depths} held={held.data} />}</Loaded>
+      {held.error !== undefined && <p class="notice warning">Held messages were not counted. {held.error}</p>}
       <Waiting refreshMs={refreshMs} />
       <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
       <div class="sources">
@@ -92,10 +101,22 @@ function WrongSecret({
   );
 }
 
-function ParkedNotice({ deadLetters, outbox, deliveries }: QueueDepths): VNode | null {
-  const counts = Object.entries({ [NOUNS.events]: deadLetters, [NOUNS.outbox]: outbox, [NOUNS.deliveries]: deliveries })
+function ParkedNotice({
+  deadLetters,
+  outbox,
+  deliveries,
+  held,
+}: QueueDepths & { readonly held: HeldCount | undefined }): VNode | null {
+  const messages = outbox + (held?.count ?? 0);
+  const counts = Object.entries({
+    [NOUNS.events]: deadLetters,
+    [NOUNS.outbox]: messages,
+    [NOUNS.deliveries]: deliveries,
+  })
     .filter(([, count]) => count > 0)
-    .map(([noun, count]) => plural(count, noun));
+    .map(
+      ([noun, count]) => `${noun === NOUNS.outbox && held?.isCapped === true ? 'at least ' : ''}${plural(count, noun)}`,
+    );
   if (counts.length === 0) return null;
   return (
     <p class="notice warning spread">
