@@ -140,6 +140,8 @@ export interface EventMessage {
   /** When the consumer finished it, or last failed. */
   readonly at?: string | undefined;
   readonly lastError?: Failure | undefined;
+  /** Set if it reads `parked` or `discarded`, but a redrive or replay may be waiting, which parking would stop. */
+  readonly mayBeQueued?: true | undefined;
   /** Explains a status that is not the consumer's. */
   readonly note?: string | undefined;
 }

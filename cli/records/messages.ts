@@ -1,6 +1,8 @@
 /** Finds out what became of an event's messages. Its inbox row lists their topics, so this needs no history. */
 import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { mayFollowDiscard } from '../../lambda/core/inbox/message-state.ts';
+import { epochMs } from '../../lambda/core/time.ts';
 import { ifJson } from '../base/invocation.ts';
 import { suggest } from '../base/suggest.ts';
 import type { EventMessage } from '../base/views.ts';
@@ -51,7 +53,7 @@ export async function readConsumerRows(
 }
 
 /** Gives the messages of these events their status in the consumer, with one request per 100 messages. */
-export async function withConsumerStatus<Event extends EventSummary>(
+export async function withConsumerStatus<Event extends EventSummary & Partial<Pick<EventDetail, 'processedAt'>>>(
   services: EventServices,
   events: readonly Event[],
 ): Promise<readonly Event[]> {
@@ -65,11 +67,23 @@ export async function withConsumerStatus<Event extends EventSummary>(
       return {
         ...message,
         status: messageStatusOf(record),
+        mayBeQueued: mayBeQueued(record, event.processedAt) || undefined,
         at: record.processedAt ?? record.lastError?.at,
         lastError: event.payload === 'erased' ? undefined : record.row.lastError,
       };
     }),
   }));
+}
+
+/**
+ * A redrive or replay changes the row only at its first attempt, so the row cannot show whether one is waiting.
+ *
+ * @param processedAt The time of the event's last application. Lists do not have it, and do not report the result.
+ */
+function mayBeQueued({ row }: InboxRecord, processedAt: string | null | undefined): boolean {
+  if (processedAt === undefined) return false;
+  if (row.discard?.isCurrent !== true) return row.status === 'parked';
+  return processedAt !== null && mayFollowDiscard(row, epochMs(Date.parse(processedAt)));
 }
 
 /** Like {@link withConsumerStatus} for one event, and also locates the messages that no consumer has claimed. */

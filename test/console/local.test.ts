@@ -319,6 +319,13 @@ it('shows a parked message on the overview, in a search and under Parked, and re
   await deliver(aws, 'evt_bounce_2', 'invoice.paid', 'cus_bounce');
 
   await click(group, 'evt_bounce');
+  await click(page, 'Park message again');
+  await expectText(page.getByRole('dialog')).toContain('a redrive or replay that still waits');
+  await page.getByLabel('Reason').fill('redriven too early');
+  await click(page, 'Park 1 message');
+  await expectText(page.getByRole('dialog')).toContain('Parked 1 of 1 message');
+  await click(page, 'Close');
+  await audit(page, 'parked-message');
   await click(page, 'Redrive message');
   await click(page, 'Redrive 1 message');
   await click(page, 'Close');

@@ -104,6 +104,21 @@ describe('events park --messages', () => {
       expect(api.sent).toEqual(['ledger#a1#1']);
     });
 
+    it.each([
+      [true, [REDRIVE]],
+      [true, [DISCARD, REPLAY]],
+      [undefined, [DISCARD]],
+      [undefined, [DISCARD, REPLAY, PARK]],
+    ])('has mayBeQueued %s after %j, exactly if the console can park it', async (expected, lines) => {
+      const { runAll, call } = await aParkedReceipt('its consumer');
+
+      await runAll(...lines);
+
+      const { messages } = await call('event?source=ledger&eventId=a1');
+      const [{ ok }] = await call('park', { keys: ['ledger#a1#1'], queue: 'outbox', by: 'ada', reason: 'wrong' });
+      expect([messages[0].mayBeQueued, ok]).toEqual([expected, expected === true]);
+    });
+
     it('is named by an erasure, and can be discarded, if a replay has followed its discard', async () => {
       const { runAll, run, pass, api, inQueue } = await aParkedReceipt('its consumer');
       await runAll(DISCARD, REPLAY);

@@ -27,7 +27,7 @@ export const messageAction = (kind: Action['kind'], ids: readonly string[]): Act
 const MESSAGE_EFFECTS: Readonly<Record<MessageQueue, Partial<Record<Action['kind'], string>>>> = {
   outbox: {
     retry: 'Each message gets one uncounted attempt when it next returns to the consumer, usually within five minutes.',
-    park: 'Each message is stopped, unless an attempt is running. You can then redrive or discard it.',
+    park: 'Each message is stopped, unless an attempt is running. You can then redrive or discard it. Parking a message again stops a redrive or replay that still waits in the queue.',
     redrive: 'Each message returns to the outbox queue. The consumer skips one that it has already applied.',
     discard:
       'Each message is deleted without being consumed, and so are its copies that still wait in the queue. This cannot be undone. The copy from a newer replay, or a redrive of another payload, is not stopped: for that, use dlq discard --stop-replays instead.',

@@ -43,7 +43,7 @@ export const WaitingButtons = ({
   readonly onChoose: (action: Action) => void;
 }): VNode => <Buttons session={session} suffix="" onChoose={(kind) => onChoose({ kind, events: [event] })} />;
 
-/** The statuses of a message that cannot be parked. */
+/** The statuses of a message that needs no parking, unless a redrive or replay is waiting. */
 const SETTLED = ['consumed', 'parked', 'discarded'];
 
 /** Retry and Park for the unfinished messages of one event. */
@@ -57,8 +57,9 @@ export function MessageButtons({
   readonly onChoose: (action: Action) => void;
 }): VNode | null {
   if (!session.hasConsumer) return null;
-  function button(kind: 'retry' | 'park', label: string, isChosen: (status: string) => boolean): VNode | null {
-    const ids = messages.filter(({ status }) => isChosen(status)).map(({ id }) => id);
+  function button(kind: 'retry' | 'park', label: string, isChosen: (message: EventMessage) => boolean): VNode | null {
+    const chosen = messages.filter(isChosen);
+    const ids = chosen.map(({ id }) => id);
     return ids.length === 0 ? null : (
       <button
         type="button"
@@ -68,13 +69,14 @@ export function MessageButtons({
         onClick={() => onChoose(messageAction(kind, ids))}
       >
         {label} {ids.length === 1 ? 'message' : 'messages'}
+        {chosen.every(({ mayBeQueued }) => mayBeQueued === true) && ' again'}
       </button>
     );
   }
   return (
     <>
-      {button('park', 'Park', (status) => !SETTLED.includes(status))}
-      {button('retry', 'Retry', (status) => status === 'failed')}
+      {button('park', 'Park', ({ status, mayBeQueued }) => mayBeQueued === true || !SETTLED.includes(status))}
+      {button('retry', 'Retry', ({ status }) => status === 'failed')}
     </>
   );
 }
