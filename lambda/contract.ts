@@ -176,7 +176,7 @@ export const LOG_FIELDS = {
   attempt: 'attempt',
   /** Processing time. */
   durationMs: 'durationMs',
-  /** Why the event was rejected, queued or parked. */
+  /** Why the event was rejected, queued or parked, or `discarded` for a dropped copy of a discarded one. */
   reason: 'reason',
   /** The number of events, when a batch is queued as one message. */
   count: 'count',

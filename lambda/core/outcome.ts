@@ -94,7 +94,12 @@ export type EventOutcome =
       readonly scheduledAt?: EpochMs;
     }
   /** The message was queued before the event was parked, so it does not start another attempt. */
-  | { readonly kind: 'already-parked'; readonly bodyMismatch?: true }
+  | {
+      readonly kind: 'already-parked';
+      readonly bodyMismatch?: true;
+      /** Set if an operator has discarded it, so it has no dead letter. */
+      readonly isDiscarded?: true;
+    }
   /** Another worker took the claim. */
   | { readonly kind: 'claim-lost' }
   /**

@@ -24,11 +24,13 @@
  * A worker can resume after its lease has ended. All its inbox writes, and with them its DynamoDB commit, require
  * `claimToken = :mine AND #status = :claimed`, so after a takeover they change nothing.
  */
+
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { consumerKey, outboxId } from '../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
+import { isDiscardedCopy } from '../core/inbox/message-verdict.ts';
 import type { RowNotes } from '../core/inbox/row-notes.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
@@ -93,8 +95,15 @@ async function withClaim(
     case 'expired':
       if (context.olderThanWindow === 'park') await context.park('expired', undefined);
       return { kind: 'expired' };
-    case 'already-parked':
-      return { kind: 'already-parked', ...(claimed.row.bodyHash !== event.bodyHash && { bodyMismatch: true }) };
+    case 'already-parked': {
+      const { row } = claimed;
+      const isDiscarded = context.copy === undefined ? row.discard?.isCurrent : isDiscardedCopy(row, context.copy);
+      return {
+        kind: 'already-parked',
+        ...(row.bodyHash !== event.bodyHash && { bodyMismatch: true }),
+        ...(isDiscarded === true && { isDiscarded }),
+      };
+    }
     case 'claim-lost':
     case 'too-little-time':
       return { kind: claimed.kind };

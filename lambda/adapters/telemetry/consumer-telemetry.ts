@@ -26,7 +26,7 @@ export function createConsumerTelemetry(
         topic: cutText(topic, MAX_TOPIC_CHARACTERS),
         [LOG_FIELDS.durationMs]: duration,
         [LOG_FIELDS.attempt]: 'attempt' in outcome ? outcome.attempt : undefined,
-        [LOG_FIELDS.reason]: 'reason' in outcome ? outcome.reason : undefined,
+        [LOG_FIELDS.reason]: reasonOf(outcome),
         [LOG_FIELDS.warnings]: 'warnings' in outcome ? outcome.warnings?.join(' ') : undefined,
         ...errorFields(outcome),
       };
@@ -40,6 +40,11 @@ export function createConsumerTelemetry(
     warn: (message, fields) => log.write('WARN', message, fields),
     setRequestId: log.setRequestId,
   };
+}
+
+function reasonOf(outcome: EventOutcome): string | undefined {
+  if ('isDiscarded' in outcome) return 'discarded';
+  return 'reason' in outcome ? outcome.reason : undefined;
 }
 
 function countsOf(outcome: EventOutcome): readonly MetricValue[] {

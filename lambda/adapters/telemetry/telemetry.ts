@@ -120,6 +120,7 @@ const isWrongSignature = (rejection: Rejection): boolean =>
 
 function reasonOf(outcome: EventOutcome): string | undefined {
   if (outcome.kind === 'duplicate') return outcome.isLeftover === true ? 'finished-by-operator' : undefined;
+  if ('isDiscarded' in outcome) return 'discarded';
   if ('because' in outcome) return outcome.because;
   return 'reason' in outcome ? outcome.reason : undefined;
 }

@@ -48,6 +48,15 @@ describe('the log line of a consumed message', () => {
     expect([line.level, line.reason, line.ConsumerFailed]).toEqual(['INFO', 'operator', undefined]);
   });
 
+  it.each([
+    [{ kind: 'already-parked', isDiscarded: true }, 'discarded'],
+    [{ kind: 'already-parked' }, undefined],
+  ] satisfies [EventOutcome, unknown][])('keeps the outcome of %j, with the reason %s', (outcome, reason) => {
+    const line = logLine(outcome);
+
+    expect([line.level, line.outcome, line.reason]).toEqual(['INFO', 'already-parked', reason]);
+  });
+
   it('counts only in total if the message ID names no source', () => {
     expect(logLine({ kind: 'processed', attempt: 1 }, 'from-elsewhere')).toMatchObject({
       _aws: { CloudWatchMetrics: [{ Dimensions: [[]] }] },

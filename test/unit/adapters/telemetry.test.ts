@@ -61,8 +61,9 @@ describe('the log line of an event', () => {
   it.each<[EventOutcome, string | undefined]>([
     [{ kind: 'duplicate', bodyMismatch: false }, undefined],
     [{ kind: 'duplicate', bodyMismatch: false, isLeftover: true }, 'finished-by-operator'],
+    [{ kind: 'already-parked', isDiscarded: true }, 'discarded'],
   ])(
-    "has a reason for a duplicate only if an operator's command had already finished the event: %j",
+    'has a reason for a dropped copy only if an operator had finished or discarded the event: %j',
     (outcome, reason) => {
       expect(logLine(outcome).reason).toBe(reason);
     },

@@ -3,6 +3,7 @@ import { createOperatorOutbox } from '../../../cli/aws/operator-outbox.ts';
 import { createOperatorQueue } from '../../../cli/aws/operator-queue.ts';
 import { createApp } from '../../../cli/console/server/app.ts';
 import { MAX_RECEIVES } from '../../../lambda/contract.ts';
+import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import { hours, plus, toIso } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
 import { type Handler, onceConsumer } from '../../../lambda/oncehook.ts';
@@ -48,6 +49,7 @@ export async function aMailer({ isFifo = false, isOff = false } = {}) {
     },
   };
   let tokens = 0;
+  const messageOutcomes: EventOutcome[] = [];
   const consumer = createConsumeFunction(
     { ...CONFIG, outboxQueueUrl: urls.outbox, outboxDlqUrl: urls.outboxDlq, outboxFifo: isFifo },
     {
@@ -58,7 +60,7 @@ export async function aMailer({ isFifo = false, isOff = false } = {}) {
         },
         { retryFor: hours(20) },
       ),
-      telemetry: { messageEnded() {}, attemptMeasured() {}, warn() {} },
+      telemetry: { messageEnded: (_, outcome) => void messageOutcomes.push(outcome), attemptMeasured() {}, warn() {} },
       clock,
       chance: { token: () => `consumer-${++tokens}`, random: () => 0.5 },
       dynamodb: stage.client,
@@ -89,6 +91,7 @@ export async function aMailer({ isFifo = false, isOff = false } = {}) {
   return {
     ...h,
     api,
+    messageOutcomes,
     consume,
     inQueue: (name: keyof typeof urls) => queues.messages(urls[name]).map(({ attributes }) => attributes['id']),
     payAs: (customer: string, id: string) => h.deliver(id, 'paid', { customer }, 'ledger'),

@@ -350,6 +350,16 @@ describe('a held message', () => {
     },
   );
 
+  it('is reported as discarded when it returns after a discard', async () => {
+    const { run, park, pass, messageOutcomes } = await anOutage();
+    await park('a1');
+    await run('dlq discard --queue outbox --all --reason wrong --yes');
+
+    await pass(10);
+
+    expect(messageOutcomes).toContainEqual({ kind: 'already-parked', isDiscarded: true });
+  });
+
   it('is counted apart from the DLQ in the JSON of stats', async () => {
     const { json, park } = await anOutage();
     await park('a1');

@@ -42,6 +42,7 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     await stack.drain();
 
     expect([code, await stack.applied(), stack.parked()]).toEqual([0, {}, []]);
+    expect(stack.outcomes.at(-1)).toMatchObject({ kind: 'already-parked', isDiscarded: true });
     expect(await stack.json('events show app e1')).toMatchObject([
       { status: 'discarded', actions: [{ action: 'discarded', by: 'ada', reason: 'unwanted' }] },
     ]);

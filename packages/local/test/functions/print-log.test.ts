@@ -48,6 +48,14 @@ describe('formatLogEntry', () => {
     expect(line).toBe('receive  queued       s  failed: TypeError: x is not');
   });
 
+  it('shows that a dropped message was discarded', () => {
+    const line = printed(
+      '{"message":"message outcome","outcome":"already-parked","messageId":"m1","reason":"discarded"}',
+    );
+
+    expect(line).toMatch(/already-parked +m1 +discarded$/);
+  });
+
   it('identifies an outbox message by its topic and ID', () => {
     const line = printed(
       '{"message":"message outcome","outcome":"failed","messageId":"stripe#evt_1#1","topic":"receipt.requested","errorName":"Error"}',
