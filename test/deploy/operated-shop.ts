@@ -5,11 +5,13 @@ import { Agent, request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { DeleteItemCommand, DynamoDBClient, GetItemCommand, PutItemCommand } from '@aws-sdk/client-dynamodb';
+import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { expect } from 'vitest';
 import type { DeployTarget } from './deploy-target.ts';
 import { type deployedApp, POLLING } from './deployed-app.ts';
 
-type Counter = 'paid' | 'fixed' | 'undone' | 'mailed';
+const COUNTERS = ['paid', 'fixed', 'undone', 'mailed'] as const;
+type Counter = (typeof COUNTERS)[number];
 
 /** Adds the source and the consumer of `shop.ts` to a new project. */
 export function addShop(project: string): void {
@@ -23,12 +25,14 @@ export function addShop(project: string): void {
 export async function openShop(place: DeployTarget, app: ReturnType<typeof deployedApp>, signingSecret: string) {
   const { environment: env } = place;
   const agent = new Agent({ ca: readFileSync(String(env['AWS_CA_BUNDLE'])) });
-  const dynamoDb = new DynamoDBClient({
+  const config = {
     region: String(env['AWS_REGION']),
     endpoint: String(env['AWS_ENDPOINT_URL_S3']),
     credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
     requestHandler: { httpsAgent: agent },
-  });
+  };
+  const dynamoDb = new DynamoDBClient(config);
+  const sqs = new SQSClient({ ...config, useQueueUrlAsEndpoint: false });
   const TableName = app.output('TableNameAccounts');
   const operator = await app.addUser('OperatorPolicyArn');
   const payloadOperator = await app.addUser('OperatorPolicyArn', 'HistoryPayloadPolicyArn');
@@ -59,6 +63,20 @@ export async function openShop(place: DeployTarget, app: ReturnType<typeof deplo
   async function readCount(counter: Counter, id: string): Promise<number> {
     const { Item } = await dynamoDb.send(new GetItemCommand({ TableName, Key: { accountId: { S: id } } }));
     return Number(Item?.[counter]?.N ?? 0);
+  }
+
+  /** The latest counts that a test has waited for. */
+  const expected: Record<Counter, Record<string, number>> = { paid: {}, fixed: {}, undone: {}, mailed: {} };
+
+  async function readCounts(counter: Counter): Promise<Record<string, number>> {
+    const ids = Object.keys(expected[counter]);
+    return Object.fromEntries(await Promise.all(ids.map(async (id) => [id, await readCount(counter, id)])));
+  }
+
+  async function countDueMessages(output: string): Promise<number> {
+    const name = 'ApproximateNumberOfMessages';
+    const read = new GetQueueAttributesCommand({ QueueUrl: app.output(output), AttributeNames: [name] });
+    return Number((await sqs.send(read)).Attributes?.[name]);
   }
 
   async function readRow(key: string) {
@@ -94,11 +112,17 @@ export async function openShop(place: DeployTarget, app: ReturnType<typeof deplo
       ),
     endOutage: (counter: Counter) =>
       dynamoDb.send(new DeleteItemCommand({ TableName, Key: { accountId: { S: `outage:${counter}` } } })),
-    /** Waits until a handler has committed exactly this often for each ID. */
-    expectCommits: (counter: Counter, counts: Readonly<Record<string, number>>) =>
-      expect
-        .poll(() => Promise.all(Object.keys(counts).map((id) => readCount(counter, id))), POLLING)
-        .toEqual(Object.values(counts)),
+    /** Waits until a handler has committed this often for each ID. `expectNoLaterCommits` detects a commit after that. */
+    async expectCommits(counter: Counter, counts: Readonly<Record<string, number>>): Promise<void> {
+      Object.assign(expected[counter], counts);
+      await expect.poll(() => readCounts(counter), POLLING).toMatchObject(counts);
+    },
+    /** Checks every earlier count again, once no message is due. Delayed and hidden messages can wait for minutes. */
+    async expectNoLaterCommits(): Promise<void> {
+      for (const queue of ['EventsQueueUrl', 'OutboxQueueUrl'])
+        await expect.poll(() => countDueMessages(queue), POLLING).toBe(0);
+      for (const counter of COUNTERS) expect(await readCounts(counter), counter).toEqual(expected[counter]);
+    },
     /** Waits until the inbox rows with these keys have a status. */
     async expectStatus(status: string, ...keys: readonly string[]): Promise<void> {
       for (const key of keys) await expect.poll(async () => (await readRow(key))?.['status']?.S, POLLING).toBe(status);

@@ -126,5 +126,7 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
       await shop.expectCommits('paid', { f1: 0, f2: 1 });
       expect(JSON.stringify((await shop.readRow('shop#f1'))?.['operatorPark'])).toContain('discard');
     });
+
+    it('commits nothing more after those commands', () => shop.expectNoLaterCommits());
   });
 }
