@@ -14,6 +14,7 @@ export {
   type Sources,
 } from './authoring/define-sources.ts';
 export { defineTables } from './authoring/define-tables.ts';
+export type { FindTenant, Tenant, TenantLookup } from './authoring/find-tenant.ts';
 export {
   type ConsumedMessage,
   type Consumer,

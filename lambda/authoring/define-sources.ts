@@ -15,6 +15,7 @@ import { type DurationMs, days, hours, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import { isWildcard } from '../core/wildcard.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
+import type { FindTenant } from './find-tenant.ts';
 import { forwardingOf } from './forwarding.ts';
 import { withOrderPeers } from './order-peers.ts';
 import { publishingOf } from './publishing.ts';
@@ -88,6 +89,10 @@ const OPTIONS = {
   reconcileEndpoint: optional(someText),
   reconcileApiUrl: optional(someText),
   publicUrl: optional(anyThat('an absolute https:// or http:// URL without a fragment', isPlainUrl)),
+  findTenant: optional({
+    ...anyThat("a function of the tenant's name", (given): given is FindTenant => typeof given === 'function'),
+    isPrivate: true,
+  }),
 } satisfies OptionRules<SourceDefinition<Readonly<Record<string, never>>>>;
 
 /**
@@ -146,12 +151,13 @@ export function defineSources(
       const {
         on: _,
         repairs,
+        findTenant,
         retryFor: _inRules,
         rateLimit,
         process = isForwarding || rateLimit !== undefined ? 'queued' : defaultProcess(values.provider),
         ...options
       } = values;
-      const source = { ...options, name, process, onOutcome, rules };
+      const source = { ...options, ...(findTenant && { findTenant }), name, process, onOutcome, rules };
       const unsendable = [...rules.values()].flatMap((rule) => senderOf(rule.handle)?.problems(rule, source) ?? []);
       // Report forwarding problems instead of the general conflicts, whose advice (such as to process inline) would be
       // wrong for a source that forwards.

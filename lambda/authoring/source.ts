@@ -3,6 +3,7 @@ import type { Hooks } from '../core/handler/hooks.ts';
 import type { RateLimit } from '../core/handler/rate-limit.ts';
 import type { DurationMs } from '../core/time.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
+import type { FindTenant } from './find-tenant.ts';
 
 /** A handler, or a rule that adds options such as `order` and `schema` to a handler. */
 export type EventEntry<Body> = Handler<Body> | EventRule<Body>;
@@ -14,6 +15,13 @@ export type RepairEntry<Body> = Handler<Body> | Omit<EventRule<Body>, 'order'>;
 export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown>>> {
   /** The preset that verifies and identifies deliveries, such as `stripe()` or `github()`. */
   readonly provider: AnyPreset;
+  /**
+   * Gives each customer its own URL, `<source>/<name>`, and its own secrets, which stay in your store. It has two
+   * seconds, and its results are cached for up to a minute. If it throws, the response is 503.
+   *
+   * @default one URL, and secrets in Secrets Manager
+   */
+  readonly findTenant?: FindTenant;
   /**
    * Handlers by event type. A key is an exact type, a prefix wildcard such as `invoice.*`, or `*`. One handler runs per
    * event: an exact key wins, then the longest prefix, then `*`.
@@ -141,6 +149,8 @@ export type IdentifiableEvent = Pick<WebhookEvent, 'source' | 'id' | 'type' | 'b
 export interface Source {
   readonly name: string;
   readonly provider: AnyPreset;
+  /** Absent if the source has no tenants. */
+  readonly findTenant?: FindTenant;
   readonly rules: ReadonlyMap<string, SourceRule<never>>;
   /** The rules of each repair. Absent if the source has none. */
   readonly repairs?: ReadonlyMap<string, Source['rules']>;
