@@ -1,4 +1,5 @@
 import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
+import { isTenantName, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 
@@ -10,7 +11,8 @@ export function knownSource(sources: Sources, name: string): Source {
 }
 
 /**
- * Validates a `--source` filter without loading the application. It may name a repair's pseudo-source.
+ * Validates a `--source` filter without loading the application. It may name a repair's pseudo-source, and it may
+ * end in a tenant, as in `shop/acme`.
  *
  * @throws UserError that lists the deployed sources.
  */
@@ -18,8 +20,15 @@ export function requireSourceName(
   deployment: { readonly sourceNames: readonly string[] },
   name: string | undefined,
 ): void {
-  if (name !== undefined) requireWebhookSource(deployment, originalSource(name));
+  if (name === undefined) return;
+  const { source, tenant } = splitTenant(name);
+  requireWebhookSource(deployment, originalSource(source));
+  if (tenant !== undefined && !isTenantName(tenant))
+    throw new UserError(`After the source and its slash, expected ${TENANT_ID}.`);
 }
+
+/** Describes a valid tenant ID in an error message. */
+export const TENANT_ID = 'a tenant ID of 1 to 100 letters, digits, dots, hyphens and underscores';
 
 /** Like {@link requireSourceName}, for a command that needs a source with a webhook URL. */
 export function requireWebhookSource(deployment: { readonly sourceNames: readonly string[] }, name: string): void {

@@ -9,7 +9,7 @@ const SETTINGS: ReadonlySet<string> = new Set(
 );
 
 /** Filters whose values never include quotes, outer whitespace or commas. */
-const NAMES: ReadonlySet<string> = new Set(['source', 'status', 'state', 'because', 'queue', 'last']);
+const NAMES: ReadonlySet<string> = new Set(['source', 'tenant', 'status', 'state', 'because', 'queue', 'last']);
 
 /**
  * Makes every filter in the command tree reject a second value, which would silently replace the first. Values are not

@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { isTenantName } from '../../lambda/core/inbox/tenant-keys.ts';
 import { type DurationMs, days, hours, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -9,6 +10,7 @@ import {
   type SessionOptions,
 } from '../aws/deployment-target.ts';
 import { recordInvocation } from '../base/invocation.ts';
+import { TENANT_ID } from '../base/known-source.ts';
 import type { Context } from './context.ts';
 
 /** Options of every command that targets a deployment. */
@@ -41,6 +43,13 @@ const matching =
     if (pattern.test(text)) return text;
     throw new InvalidArgumentError(`Expected ${expected}.`);
   };
+
+/** The `--tenant` filter. */
+export const tenantOption = (description: string): Option =>
+  new Option('--tenant <id>', description).argParser((text) => {
+    if (isTenantName(text)) return text;
+    throw new InvalidArgumentError(`Expected ${TENANT_ID}.`);
+  });
 
 type TargetContext = Pick<Context, 'terminal' | 'readLocalState' | 'openSession' | 'openDeployment'>;
 
