@@ -5,6 +5,7 @@ import {
   buildDiscard,
   buildEraseResults,
   buildNoteRedrive,
+  buildNoteSpare,
   buildPark,
 } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
@@ -210,6 +211,8 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
     /** Notes the payload of a redrive. Returns false if the row is gone. */
     noteRedrive: (seen: Parameters<typeof buildNoteRedrive>[1], hash: string): Promise<boolean> =>
       tryUpdate(buildNoteRedrive(table, seen, hash)),
+    /** Notes the SQS timestamp of a dead letter that a redrive has left. Returns `false` if no note is needed. */
+    noteSpare: (key: string, sentAt: EpochMs): Promise<boolean> => tryUpdate(buildNoteSpare(table, key, sentAt)),
     /** Removes a row's result, steps and error text. Returns `false` if the row has changed since it was read. */
     eraseResults: (seen: InboxRecord): Promise<boolean> => tryUpdate(buildEraseResults(table, seen)),
     /** Creates a cleared row for an event that has no row, so that the event is applied regardless of its age. */

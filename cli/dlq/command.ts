@@ -66,7 +66,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
     .requiredOption('--reason <text>', 'reason to print and record')
     .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--possibly-applied', 'include messages whose PostgreSQL transaction may have committed')
-    .option('--stop-replays', 'also stop a newer replay, or a redrive of another payload')
+    .option('--stop-replays', 'also stop a newer replay, or a redrive that left this message')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', DISCARD_HELP)
     .action(async (options: DiscardOptions) => end(await discard(withSeenValues(options), context)));
@@ -127,8 +127,8 @@ const DISCARD_HELP = `
 The discard is recorded on the inbox row of the event or outbox message, which stops its waiting copies and
 redrives. Only a later delivery applies the event. A repair stays discarded until \`inbox clear\`. A message whose
 attempt is running is skipped. To delete an event's stored payload too, use \`events erase\`.
-If a newer replay or a redrive of another payload is waiting, only the dead letter is deleted, unless you add
---stop-replays.
+If a newer replay is waiting, or a redrive that skipped this dead letter or sent another payload, only the dead
+letter is deleted, unless you add --stop-replays.
 
 Exit codes:
   0  success

@@ -72,7 +72,7 @@ async function describeWaiting(
       return `${name} was replayed or cleared, and the discard does not stop that replay. To stop it, add --stop-replays.`;
     const isRedriven = hasOtherRedrive(each, row);
     if (isRedriven && !stopsReplays)
-      return `${name} was redriven with another payload, and the discard does not stop that redrive. To stop it, add --stop-replays.`;
+      return `${name} was redriven from another dead letter, and the discard does not stop that redrive. To stop it, add --stop-replays.`;
     // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
     const isRetried =
       each.reason !== 'receives' &&

@@ -25,7 +25,7 @@ export type DiscardResult =
   | { readonly kind: 'just-parked' }
   /** It had already been applied or superseded, so the dead letter was only a leftover. */
   | { readonly kind: 'finished' }
-  /** A newer replay, or the redrive of another payload, is waiting. So only the dead letter is deleted. */
+  /** A newer replay, or the redrive of another dead letter, is waiting. So only the dead letter is deleted. */
   | { readonly kind: 'replayed' | 'redriven' }
   /** Only the dead letter is deleted. `why` completes a sentence whose subject is the dead letter. */
   | { readonly kind: 'not-stopped'; readonly why: string; readonly error?: string }

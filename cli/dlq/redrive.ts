@@ -47,7 +47,7 @@ export interface RedriveSelection extends DlqChoice, RedriveOverrides {
 }
 
 export interface RedriveDeps extends Pacing {
-  readonly inbox: Pick<OperatorInbox, 'read' | 'messages' | 'noteRedrive'>;
+  readonly inbox: Pick<OperatorInbox, 'read' | 'messages' | 'noteRedrive' | 'noteSpare'>;
   readonly history?: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
@@ -59,6 +59,13 @@ export interface RedriveDeps extends Pacing {
 
 type Readable = Exclude<DeadLetter, { readonly kind: 'unreadable' }>;
 
+/** What a run did with the first dead letter of an event or message, which was first received at `at`. */
+interface Decision {
+  readonly at: EpochMs | undefined;
+  readonly isUnconfirmed: boolean;
+  readonly outcome: Promise<RedriveOutcome>;
+}
+
 /** @throws UserError if an ID matches several events, or if AWS fails. Unsent messages stay in the DLQ. */
 export async function redriveDeadLetters(
   deps: RedriveDeps,
@@ -67,25 +74,27 @@ export async function redriveDeadLetters(
 ): Promise<void> {
   const { max = MAX_MESSAGES, rate } = options;
   const atOnce = rate === undefined ? AT_ONCE : Math.ceil(rate / PACED_GROUPS_PER_SECOND);
-  const redriven = new Set<string>();
   // It has an entry for each redriven message, so it must not keep their payloads.
-  const decisions = new Map<string, { readonly at: EpochMs | undefined; readonly outcome: Promise<RedriveOutcome> }>();
+  const decisions = new Map<string, Decision>();
   const startedAt = deps.clock.now();
   const isRecent = createRecentCheck(startedAt);
   let sent = 0;
 
   async function redrive(deadLetter: DeadLetter): Promise<RedriveOutcome> {
     if (deadLetter.kind === 'unreadable') return { kind: 'unreadable', problem: deadLetter.problem };
-    const copyKey = copyKeyOf(deadLetter);
-    const decision = decisions.get(copyKey);
-    if (decision !== undefined && wasParkedBefore(deadLetter, decision.at, startedAt))
-      return removeDuplicate(held, deadLetter, await decision.outcome);
-    if (redriven.has(deadLetter.identity)) return { kind: 'again' };
+    const first = decisions.get(deadLetter.identity);
+    const isUnconfirmed = deadLetter.reason === 'unconfirmed';
+    if (isUnconfirmed && first?.isUnconfirmed === true && wasParkedBefore(deadLetter, first.at, startedAt))
+      return removeDuplicate(held, deadLetter, await first.outcome);
+    if (first !== undefined) {
+      // The note must not change the outcome. If the first redrive fails, its own call reports that.
+      await noteSpare(deps, deadLetter, first).catch(() => {});
+      return { kind: 'again' };
+    }
     if (isRecent(deadLetter) && isOverridden(deadLetter, options)) return { kind: 'recent' };
-    redriven.add(deadLetter.identity);
     const sending =
       deadLetter.kind === 'event' ? sendEvent(deps, deadLetter, options) : sendMessage(deps, deadLetter, options);
-    decisions.set(copyKey, { at: deadLetter.message.firstReceivedAt, outcome: sending });
+    decisions.set(deadLetter.identity, { at: deadLetter.message.firstReceivedAt, isUnconfirmed, outcome: sending });
     const outcome = await sending;
     if (outcome.kind === 'redriven') {
       sent += 1;
@@ -155,6 +164,15 @@ async function notePayload(
   deadLetter: Readable,
 ): Promise<void> {
   if (row !== undefined && !isFinished(row)) await inbox.noteRedrive(row, payloadHashOf(deadLetter)).catch(() => false);
+}
+
+/** Notes that a dead letter stays behind a redriven one, so that its discard does not stop that redrive. */
+async function noteSpare({ inbox, history }: RedriveDeps, spare: Readable, first: Decision): Promise<void> {
+  const { sentAt } = spare.message;
+  if ((await first.outcome).kind !== 'redriven' || sentAt === undefined) return;
+  if (spare.kind === 'event')
+    await inbox.noteSpare((await history?.read(spare.identity))?.rowKey ?? spare.identity, sentAt);
+  else if (spare.target === undefined) await inbox.noteSpare(spare.rowKey, sentAt);
 }
 
 async function sendEvent(
@@ -235,20 +253,16 @@ const AT_ONCE = 10;
 const PACED_GROUPS_PER_SECOND = 5;
 
 /**
- * Dead letters with the same key are duplicates. Those of an unconfirmed event always are, because only one message may
- * carry the operator's override: with a second, the event could be forwarded yet again after another unconfirmed response.
+ * Deletes a duplicate dead letter of an unconfirmed event, once the event's first dead letter has been redriven. Only
+ * one message may carry the operator's override: with a second, the event could be forwarded yet again after another
+ * unconfirmed response.
  */
-const copyKeyOf = (deadLetter: Readable): string =>
-  deadLetter.reason === 'unconfirmed' ? deadLetter.identity : payloadHashOf(deadLetter);
-
-/** Deletes a duplicate once the first dead letter has been redriven. If it stayed, discarding it would stop that redrive. */
 async function removeDuplicate(
   held: HeldMessages,
   deadLetter: DeadLetter,
   first: RedriveOutcome,
 ): Promise<RedriveOutcome> {
-  if (first.kind !== 'redriven') return deadLetter.reason === 'unconfirmed' ? first : { kind: 'again' };
-  await removeSent(held, deadLetter);
+  if (first.kind === 'redriven') await removeSent(held, deadLetter);
   return first;
 }
 

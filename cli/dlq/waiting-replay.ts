@@ -1,7 +1,7 @@
 /**
  * Tells whether an operator has replayed an event since a dead letter was written. That dead letter is then a leftover,
  * and its discard must not stop the replay. `inbox clear` counts too: it is the first step of a replay, and the only one
- * when the provider resends the event. A dead letter is a leftover too while the redrive of another payload waits.
+ * when the provider resends the event. A dead letter can also be the leftover of a redrive that is waiting.
  */
 import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
@@ -26,11 +26,19 @@ export function hasWaitingReplayCopy(deadLetter: DeadLetter, row: InboxRow, even
   return Math.max(clearedAt, event.application?.at ?? 0) > stoppedAt;
 }
 
-/** Whether the operator has redriven another payload of this event or message, and that redrive has not ended. */
-export function hasOtherRedrive(deadLetter: DeadLetter, { lastRedrive, status, hold }: InboxRow): boolean {
-  if (lastRedrive === undefined || hold !== undefined) return false;
-  // These two have no payload to compare.
-  if (isHeld(deadLetter.message) || isFromHistory(deadLetter.message)) return false;
-  const isWaiting = status === 'parked' ? lastRedrive.isCurrent : status === 'failed' || status === 'claimed';
-  return isWaiting && lastRedrive.hash !== payloadHashOf(deadLetter);
+/**
+ * Whether an unfinished redrive of this event or message has made the dead letter a spare: it sent another payload, or
+ * it skipped this dead letter or a newer one.
+ */
+export function hasOtherRedrive(deadLetter: DeadLetter, row: InboxRow): boolean {
+  const { lastRedrive, status } = row;
+  const { message } = deadLetter;
+  // The last two have no payload to compare.
+  if (row.hold !== undefined || isHeld(message) || isFromHistory(message)) return false;
+  const sentAt = message.sentAt ?? Infinity;
+  const isAttempted = status === 'failed' || status === 'claimed';
+  // A redrive that found no row left no note, but its first attempt records its time. A discard sets that time too.
+  if (lastRedrive === undefined) return isAttempted && row.discard === undefined && sentAt < (row.redrivenAt ?? 0);
+  const isWaiting = status === 'parked' || status === 'cleared' ? lastRedrive.isCurrent : isAttempted;
+  return isWaiting && (sentAt <= lastRedrive.sparesUpTo || lastRedrive.hash !== payloadHashOf(deadLetter));
 }

@@ -16,7 +16,12 @@ export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal:
         queue,
         // No event in a run is older than the deduplication window.
         window: undefined,
-        inbox: { read: async () => undefined, messages: undefined as never, noteRedrive: undefined as never },
+        inbox: {
+          read: async () => undefined,
+          messages: undefined as never,
+          noteRedrive: undefined as never,
+          noteSpare: async () => false,
+        },
         clock: { now: () => epochMs(Date.now()) },
         interruption: signal,
         onOutcome: (_letter, { kind }) => {

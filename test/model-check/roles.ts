@@ -278,7 +278,7 @@ export const redrive = (config: Config, name: 'events' | 'outbox', processExpire
       change(context, { isFixed: true });
       const queue = createOperatorQueue({ client: context.sqs, url, isLocal: false });
       // The copies of a scenario have one payload, so noting it would add steps and no behavior.
-      const inbox = { ...inboxOf(context), noteRedrive: async () => true };
+      const inbox = { ...inboxOf(context), noteRedrive: async () => true, noteSpare: async () => true };
       const deps = { queue, inbox, clock: context.clock, window: days(config.dedupWindowDays) };
       await lettersIn(context, dlq, async (held) => {
         const spares: DeadLetter[] = [];

@@ -9,7 +9,7 @@ import { generationAfterClear } from '../../core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord } from '../../core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { OperatorAction, OperatorPark } from '../../core/inbox/row-notes.ts';
-import { epochMs, toIso } from '../../core/time.ts';
+import { type EpochMs, epochMs, toIso } from '../../core/time.ts';
 import { attentionOf, encodeFreshRow } from './inbox-item.ts';
 import { buildNoteUpdate, encodeDiscard } from './row-notes.ts';
 
@@ -75,14 +75,28 @@ export function buildDiscard(table: string, row: InboxRow, action: OperatorActio
 /** Builds the update that notes the payload of a redrive. Its condition stops it from recreating a row that has expired. */
 export const buildNoteRedrive = (
   table: string,
-  { key, claimToken }: Pick<InboxRow, 'key' | 'claimToken'>,
+  { key, claimToken, lastRedrive }: Pick<InboxRow, 'key' | 'claimToken' | 'lastRedrive'>,
   hash: string,
 ): UpdateItemCommandInput => ({
   TableName: table,
   Key: encodeItem({ id: key }),
   UpdateExpression: 'SET lastRedrive = :redrive',
   ConditionExpression: 'attribute_exists(id)',
-  ExpressionAttributeValues: encodeItem({ ':redrive': { hash, claimToken } }),
+  ExpressionAttributeValues: encodeItem({
+    ':redrive': { hash, claimToken, sparesUpToMs: lastRedrive?.sparesUpTo ?? 0 },
+  }),
+});
+
+/**
+ * Builds the update that notes a dead letter which a redrive has left. Its condition keeps the latest time, because SQS
+ * returns dead letters in any order. It also fails once the commit has removed the note.
+ */
+export const buildNoteSpare = (table: string, key: string, sentAt: EpochMs): UpdateItemCommandInput => ({
+  TableName: table,
+  Key: encodeItem({ id: key }),
+  UpdateExpression: 'SET lastRedrive.sparesUpToMs = :sentAt',
+  ConditionExpression: 'lastRedrive.sparesUpToMs < :sentAt',
+  ExpressionAttributeValues: encodeItem({ ':sentAt': sentAt }),
 });
 
 /**

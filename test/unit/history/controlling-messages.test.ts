@@ -93,13 +93,15 @@ describe('events park --messages', () => {
       ['its consumer', [REPLAY]],
       ['its consumer', [DISCARD, REPLAY]],
     ] as const)('is stopped, and not lost, if %s parked it and %j has queued a copy', async (by, lines) => {
-      const { runAll, pass, api } = await aParkedReceipt(by);
+      const { runAll, run, pass, api, clock } = await aParkedReceipt(by);
 
       await runAll(...lines, PARK);
       await pass(1);
       expect(api.sent).toEqual([]);
 
-      await runAll(REDRIVE);
+      clock.advance(1000);
+      // A replay's copy is a second dead letter, which the redrive leaves.
+      expect((await run(REDRIVE)).code).toBe(lines[0] === REPLAY ? 2 : 0);
       await pass(1);
       expect(api.sent).toEqual(['ledger#a1#1']);
     });

@@ -15,18 +15,23 @@ async function aParkedReceipt() {
   return m;
 }
 
-it("redrives a message's equal dead letters together, so that discarding the rest does not stop it", async () => {
-  const { run, pass, api, clock } = await aParkedReceipt();
+it.each(['queued', 'failed'])('a discard of a duplicate that a redrive has left spares a %s copy', async (state) => {
+  const { run, pass, consume, api, clock, inQueue } = await aParkedReceipt();
   await run(REPLAY);
   await pass(1);
-  api.recover();
   clock.advance(1000);
+  expect((await run('dlq redrive --queue outbox --all')).code).toBe(2);
+  if (state === 'failed') {
+    api.fail(() => new Error('down'));
+    await consume();
+  }
+  api.recover();
 
-  expect((await run('dlq redrive --queue outbox --all')).code).toBe(0);
-  await run(DISCARD);
-  await pass(1);
+  const { code, notes } = await run(DISCARD);
+  await pass(30);
 
-  expect(api.sent).toEqual(['ledger#a1#1']);
+  expect([code, api.sent, inQueue('outboxDlq')]).toEqual([0, ['ledger#a1#1'], []]);
+  expect(notes).toContain('its redrive was not stopped');
 });
 
 it('keeps a dead letter whose payload differs from the redriven one', async () => {

@@ -30,7 +30,7 @@ const MESSAGE_EFFECTS: Readonly<Record<MessageQueue, Partial<Record<Action['kind
     park: 'Each message is stopped, unless an attempt is running. You can then redrive or discard it. Parking a message again stops a redrive or replay that still waits in the queue.',
     redrive: 'Each message returns to the outbox queue. The consumer skips one that it has already applied.',
     discard:
-      'Each message is deleted without being consumed, and so are its copies that still wait in the queue. This cannot be undone. The copy from a newer replay, or a redrive of another payload, is not stopped: for that, use dlq discard --stop-replays instead.',
+      'Each message is deleted without being consumed, and so are its copies that still wait in the queue. This cannot be undone. The copy from a newer replay, or a redrive that skipped this dead letter or sent another payload, is not stopped: for that, use dlq discard --stop-replays instead.',
   },
   deliveries: {
     redrive: 'Each webhook is sent to its target again, with the same idempotency key.',
@@ -59,7 +59,7 @@ const TEXTS = {
     verb: 'Discard',
     done: 'Discarded',
     effect:
-      'Each event is removed from the dead-letter queue without being applied, and its waiting retries and redrives are stopped. It cannot be redriven afterwards. A newer replay, or a redrive of another payload, is not stopped: for that, use dlq discard --stop-replays instead.',
+      'Each event is removed from the dead-letter queue without being applied, and its waiting retries and redrives are stopped. It cannot be redriven afterwards. A newer replay, or a redrive that skipped this dead letter or sent another payload, is not stopped: for that, use dlq discard --stop-replays instead.',
   },
 };
 
