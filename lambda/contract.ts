@@ -88,10 +88,7 @@ export const METRICS = {
   ignored: 'Ignored',
   /** Events sent to the events queue. */
   queued: 'Queued',
-  /**
-   * Failed attempts, whether the handler or a service failed. An attempt that parks its event counts here and in `Parked`,
-   * except for a stopped repair.
-   */
+  /** Failed attempts, whether the handler or a service failed. An attempt that parks its event counts here and in `Parked`, except for a stopped repair. */
   failed: 'Failed',
   /** Events moved to the dead-letter queue. */
   parked: 'Parked',
