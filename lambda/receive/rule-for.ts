@@ -2,7 +2,7 @@ import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import { type QueuedEnvelope, toEnvelope } from '../core/queue/envelope.ts';
-import { tenantOf } from '../core/queue/tenant.ts';
+import { limitKeyOf } from '../core/queue/limit-key.ts';
 import { forFirstMessage } from '../core/queue/wait-state.ts';
 import { longestWildcard } from '../core/wildcard.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
@@ -47,10 +47,10 @@ function wildcardFor(source: Source, types: Routing['types']): string | undefine
   return longestWildcard(source.rules.keys(), types);
 }
 
-/** Builds the first message of an event. It names the tenant, if the event's rate limit has one. */
+/** Builds the first message of an event. It has the hash of its rate limit's key, if there is one. */
 export function toFirstEnvelope(source: Source, event: InboundEvent): QueuedEnvelope {
-  const tenant = tenantOf(ruleFor(source, event)?.limit, event);
-  return { ...toEnvelope(event), wait: forFirstMessage(tenant) };
+  const limitKey = limitKeyOf(ruleFor(source, event)?.limit, event);
+  return { ...toEnvelope(event), wait: forFirstMessage(limitKey) };
 }
 
 /** Whether the event is queued or processed rather than ignored. */

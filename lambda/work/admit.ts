@@ -14,8 +14,8 @@ import type { InboundEvent } from '../core/event.ts';
 import type { RuleLimit } from '../core/handler/rate-limit.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
+import { createReadLimitKey } from '../core/queue/limit-key.ts';
 import { type Bucket, bucketKey, changeFor, fromUs, toUs } from '../core/queue/rate-bucket.ts';
-import { createFindTenant } from '../core/queue/tenant.ts';
 import { LONGEST_SLOT_WAIT, type Slot, slotWaitOf, type WaitState } from '../core/queue/wait-state.ts';
 import { type EpochMs, epochMs, plus } from '../core/time.ts';
 import { retryWrite } from '../process/retry-write.ts';
@@ -81,7 +81,7 @@ function guessBucket(last: Bucket | undefined, hasSlot: boolean, now: EpochMs): 
 /** The returned function throws an OncehookError if DynamoDB fails. */
 export function createAdmit(deps: AdmitDeps): Admit {
   const { buckets, clock } = deps;
-  const findTenant = createFindTenant(deps.telemetry);
+  const readLimitKey = createReadLimitKey(deps.telemetry);
   const remembered = new Map<string, Bucket>();
 
   return async (limit, event, received, invocation) => {
@@ -90,7 +90,7 @@ export function createAdmit(deps: AdmitDeps): Admit {
     const startedAt = clock.now();
     if (slotWaitOf(wait, startedAt) >= LONGEST_SLOT_WAIT) return { kind: 'overdue' };
     const { perSecond } = limit;
-    const tenant = findTenant(limit, event);
+    const tenant = readLimitKey(limit, event);
     // Adding or removing `key` leaves an event without a tenant in the same bucket, so it keeps its slot.
     const kept = wait.slot && { ...wait.slot, hasKey: limit.key !== undefined };
     if (kept !== undefined && kept.at > startedAt && tenant === wait.tenant && isSlotOf(limit, kept))

@@ -11,7 +11,7 @@ import { asOriginal } from '../repair.ts';
  *
  * @param onInvalid Called with the name of the error if `key` throws, or with the type of an unusable result.
  */
-export function tenantOf(
+export function limitKeyOf(
   limit: RuleLimit | undefined,
   event: InboundEvent,
   onInvalid: (problem: string) => void = () => {},
@@ -33,26 +33,26 @@ export function tenantOf(
 }
 
 /**
- * Creates a {@link tenantOf} that logs why an event uses the shared limit. A `key` that returns nothing is logged only
- * once for each rule, because that is correct for an event without a tenant.
+ * Creates a {@link limitKeyOf} that logs why an event uses the shared limit. A `key` that returns nothing is logged only
+ * once for each rule, because that is correct for an event that has no key.
  */
-export function createFindTenant(telemetry: Pick<Telemetry, 'warn'>) {
+export function createReadLimitKey(telemetry: Pick<Telemetry, 'warn'>) {
   const logged = new WeakSet<RuleLimit>();
   return (limit: RuleLimit, event: InboundEvent): string | undefined => {
     const { source, eventId } = event;
     let reason: string | undefined;
-    const tenant = tenantOf(limit, event, (problem) => {
+    const hash = limitKeyOf(limit, event, (problem) => {
       reason = problem;
     });
     if (reason !== undefined) {
       telemetry.warn('the key of rateLimit failed, so the event uses the shared limit', { source, eventId, reason });
-    } else if (tenant === undefined && limit.key !== undefined && !logged.has(limit)) {
+    } else if (hash === undefined && limit.key !== undefined && !logged.has(limit)) {
       logged.add(limit);
       telemetry.warn(
         'the key of rateLimit returned nothing, so the event uses the shared limit. If it reads a header, write the name in lowercase',
         { source, eventId },
       );
     }
-    return tenant;
+    return hash;
   };
 }
