@@ -7,6 +7,7 @@ import { asOriginal, originalSource, repairNameOf } from '../core/repair.ts';
 import { forwardingOf } from './forwarding.ts';
 import { publishingOf } from './publishing.ts';
 import type { EventEntry, Source, Sources } from './source.ts';
+import { withTenants } from './tenant-sources.ts';
 
 const isMap = (given: unknown): given is object => typeof given === 'object' && given !== null && !Array.isArray(given);
 
@@ -67,13 +68,12 @@ export function withRepairRules(
 export const allRulesOf = ({ rules, repairs }: Source): readonly SourceRule<never>[] =>
   [rules, ...(repairs?.values() ?? [])].flatMap((each) => [...each.values()]);
 
-/** Looks up sources by name, and also the pseudo-source of each repair. */
+/** Looks up sources as {@link withTenants} does, and also the pseudo-source of each repair. */
 export const withRepairs = (sources: Pick<Sources, 'get'>): Pick<Sources, 'get'> => ({
   get(name) {
     const repair = repairNameOf(name);
-    if (repair === undefined) return sources.get(name);
-    const source = sources.get(originalSource(name));
-    if (source === undefined) return undefined;
+    const source = withTenants(sources).get(originalSource(name));
+    if (repair === undefined || source === undefined) return source;
     const { tags } = source;
     return {
       ...source,

@@ -19,6 +19,7 @@ export interface InboundRequest {
 
 /** One event of a verified delivery. Events are the unit of deduplication. */
 export interface InboundEvent {
+  /** For a tenant's event, the qualified source; see `inbox/tenant-keys.ts`. */
   readonly source: string;
   /** The provider's event ID, normalized by {@link inboxEventId}. Responses and inbox rows use this form. */
   readonly eventId: string;

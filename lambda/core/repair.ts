@@ -8,9 +8,11 @@
  * A header names the application that the repair corrects. Earlier releases drop the fields of an envelope that they do
  * not know when they park or redrive it, but keep its headers.
  */
+
 import type { InboundEvent } from './event.ts';
 import { inboxKey } from './inbox/inbox-key.ts';
 import type { InboxRow } from './inbox/inbox-row.ts';
+import { splitTenant } from './inbox/tenant-keys.ts';
 import { asReceived, type Envelope } from './queue/envelope.ts';
 
 const REPAIR_SOURCE = /^repair:([^:]+):([^:]+)$/;
@@ -63,11 +65,11 @@ export const toRepairEnvelope = (
 export const correctedToken = ({ headers }: Pick<InboundEvent, 'headers'>): string | undefined =>
   headers[CORRECTS_HEADER];
 
-/** The source and a copy of the headers, as user code sees them. For a repair, they are those of the original event. */
+/** The source, the tenant and a copy of the headers, as user code sees them. For a repair, they are those of the original event. */
 export function asOriginal({
   source,
   headers,
-}: Pick<InboundEvent, 'source' | 'headers'>): Pick<InboundEvent, 'source' | 'headers'> {
+}: Pick<InboundEvent, 'source' | 'headers'>): Pick<InboundEvent, 'source' | 'headers'> & { readonly tenant?: string } {
   const { [CORRECTS_HEADER]: _, ...received } = headers;
-  return { source: originalSource(source), headers: received };
+  return { ...splitTenant(originalSource(source)), headers: received };
 }

@@ -17,9 +17,10 @@
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { Sources } from '../authoring/define-sources.ts';
+import { tenantMismatch } from '../authoring/tenant-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
-import type { EventOutcome, ParkReason } from '../core/outcome.ts';
+import type { EventOutcome, FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { type Envelope, type QueuedEnvelope, toDeadLetter, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
@@ -168,7 +169,9 @@ async function workOn(
   invocation: Invocation,
 ): Promise<WorkResult> {
   if (rule === undefined && isUnstartedBackfill(message)) return { kind: 'ignored' };
-  if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
+  const mismatch = source && tenantMismatch(source);
+  if (source === undefined || mismatch !== undefined)
+    return await parkUnread(deps, envelope, 'unknown-source', mismatch);
   // Either the handler was removed or renamed after the event was queued, or the source parks unhandled events.
   if (rule === undefined) return await parkUnread(deps, envelope, 'no-handler');
   const opened = await deps.open(source, envelope);
@@ -220,8 +223,13 @@ const OVERDUE: EventContext['parkAs'] = {
 const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABLE' };
 
 /** Parks an event that could not be claimed, and therefore gets no inbox row. */
-async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason): Promise<EventOutcome> {
+async function parkUnread(
+  deps: WorkDeps,
+  envelope: Envelope,
+  reason: ParkReason,
+  error?: FailureSummary,
+): Promise<EventOutcome> {
   await deps.onUnclaimed?.(envelope, reason);
-  await deps.deadLetters.send(toDeadLetter(envelope, reason, undefined));
-  return { kind: 'parked', reason, attempt: 0 };
+  await deps.deadLetters.send(toDeadLetter(envelope, reason, error));
+  return { kind: 'parked', reason, attempt: 0, ...(error && { error }) };
 }

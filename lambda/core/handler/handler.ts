@@ -29,6 +29,8 @@ type EmittedPayloads = Payloads<JsonValue | HandlerResult>;
 export interface WebhookEvent<Body = unknown> {
   /** The source's key in `defineSources`. */
   readonly source: string;
+  /** The `id` that the source's `findTenant` returned. Absent if the source has no tenants. */
+  readonly tenant?: string | undefined;
   /** The provider's event ID, or `body_` and the SHA-256 of the request body if the provider sends none. */
   readonly id: string;
   /** The most specific event type, such as `invoice.paid` or `issues.opened`. */

@@ -2,7 +2,7 @@ import type { IgnorableWarning } from '../event-warning.ts';
 import type { WebhookEvent } from './handler.ts';
 
 /** Identifies the event that an outcome belongs to. */
-export type OutcomeEvent = Pick<WebhookEvent, 'source' | 'id' | 'type'>;
+export type OutcomeEvent = Pick<WebhookEvent, 'source' | 'tenant' | 'id' | 'type'>;
 
 /** How one delivery or retry of an event ended. */
 export interface Outcome {

@@ -2,6 +2,7 @@ import { shorten } from '../encoding/cut-text.ts';
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { OncehookError } from '../errors.ts';
 import type { EarlierId } from '../event.ts';
+import { forTenant, isTenantName, splitTenant } from '../inbox/tenant-keys.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import { type DurationMs, milliseconds } from '../time.ts';
 import type { Envelope, EnvelopeBody, QueuedEnvelope } from './envelope.ts';
@@ -19,6 +20,12 @@ const VERSION = 1;
  */
 const DECODED_VERSION = 2;
 
+/**
+ * The version of a tenant's envelope, which has `tenantId` and may have `decodedOffset`. Older code must reject it, or it
+ * would apply the event without its tenant.
+ */
+const TENANT_VERSION = 3;
+
 const unreadable = (what: string): OncehookError =>
   new OncehookError('MESSAGE_UNREADABLE', `the message has ${what}`, { retryable: false });
 
@@ -34,10 +41,13 @@ export const encodedType = (type: string): string => shorten(type, 1000);
 export function encodeEnvelope(envelope: Envelope): string {
   const { types, body, wait = {} } = envelope;
   const [type, ...baseTypes] = types.map(encodedType);
+  const { source, tenant } = splitTenant(envelope.source);
+  const plainVersion = envelope.decodedOffset === undefined ? VERSION : DECODED_VERSION;
   return JSON.stringify({
-    v: envelope.decodedOffset === undefined ? VERSION : DECODED_VERSION,
+    v: tenant === undefined ? plainVersion : TENANT_VERSION,
     decodedOffset: envelope.decodedOffset,
-    source: envelope.source,
+    source,
+    tenantId: tenant,
     eventId: envelope.eventId,
     idRule: envelope.idRule,
     earlierIds: envelope.earlierIds,
@@ -59,13 +69,14 @@ export function encodeEnvelope(envelope: Envelope): string {
 /** @throws OncehookError `MESSAGE_UNREADABLE`. The message names the invalid field, but never its value. */
 export function decodeEnvelope(text: string): QueuedEnvelope {
   const fields = recordOf(parse(text), 'no object');
-  if (fields['v'] !== VERSION && fields['v'] !== DECODED_VERSION) {
+  const { v } = fields;
+  if (v !== VERSION && v !== DECODED_VERSION && v !== TENANT_VERSION)
     throw unreadable(
-      `version ${typeof fields['v'] === 'number' ? fields['v'] : 'unknown'}; this code reads ${VERSION} and ${DECODED_VERSION}`,
+      `version ${typeof v === 'number' ? v : 'unknown'}; this code reads ${VERSION} to ${TENANT_VERSION}`,
     );
-  }
+  const isDecoded = v === DECODED_VERSION || (v === TENANT_VERSION && fields['decodedOffset'] !== undefined);
   return {
-    source: textIn(fields, 'source'),
+    source: sourceIn(fields),
     eventId: textIn(fields, 'eventId'),
     idRule: optional(fields, 'idRule', countIn),
     earlierIds: optional(fields, 'earlierIds', earlierIdsIn),
@@ -77,9 +88,18 @@ export function decodeEnvelope(text: string): QueuedEnvelope {
     itemIndex: optional(fields, 'itemIndex', itemIndexIn),
     headers: headersIn(fields),
     body: bodyIn(fields),
-    ...(fields['v'] === DECODED_VERSION && { decodedOffset: countIn(fields, 'decodedOffset') }),
+    ...(isDecoded && { decodedOffset: countIn(fields, 'decodedOffset') }),
     wait: waitStateIn(fields),
   };
+}
+
+/** Returns the qualified source. Only `tenantId` can name a tenant. */
+function sourceIn(fields: Fields): string {
+  const source = textIn(fields, 'source');
+  if (splitTenant(source).tenant !== undefined) throw unreadable('an invalid source');
+  const tenant = fields['v'] === TENANT_VERSION ? textIn(fields, 'tenantId') : undefined;
+  if (tenant !== undefined && !isTenantName(tenant)) throw unreadable('an invalid tenantId');
+  return forTenant(source, tenant);
 }
 
 /** The state is stored among the envelope's own fields, where every release reads it. */

@@ -79,6 +79,35 @@ describe('a version 1 envelope', () => {
   });
 });
 
+describe("a tenant's envelope", () => {
+  it('encodes to the golden file of version 3, and decodes from it', () => {
+    const envelope = { ...LEAST, source: 'stripe/acme' };
+
+    expect(encodeEnvelope(envelope)).toBe(golden('event-v3.json'));
+    expect(decodeEnvelope(golden('event-v3.json'))).toEqual(envelope);
+  });
+
+  it.each([undefined, 0, 4])('keeps its repair and the offset %s of a decoded payload', (decodedOffset) => {
+    const text = encodeEnvelope({ ...FULL, source: 'repair:fix:shop/..', decodedOffset });
+
+    expect(JSON.parse(text)).toMatchObject({ v: 3, source: 'repair:fix:shop', tenantId: '..' });
+    expect(decodeEnvelope(text)).toEqual({ ...FULL, source: 'repair:fix:shop/..', decodedOffset });
+  });
+
+  it.each([
+    { v: 1, source: 'shop/acme' },
+    { v: 2, source: 'shop/acme', decodedOffset: 0 },
+    { v: 3, source: 'shop/acme' },
+    { v: 3, tenantId: undefined },
+    { v: 3, tenantId: 'acme#1' },
+    { v: 4 },
+  ])('is unreadable with the fields %j', (fields) => {
+    const text = JSON.stringify({ ...JSON.parse(golden('event-v3.json')), ...fields });
+
+    expect(() => decodeEnvelope(text)).toThrow(expect.objectContaining({ code: 'MESSAGE_UNREADABLE' }));
+  });
+});
+
 describe('an unreadable envelope', () => {
   const without = (name: string): string => {
     const { [name]: _gone, ...rest } = JSON.parse(golden('event-v1.json')) as Record<string, unknown>;

@@ -1,0 +1,69 @@
+import { describe, expect, it } from 'vitest';
+import { withRepairs } from '../../../lambda/authoring/repairs.ts';
+import type { WebhookEvent } from '../../../lambda/oncehook.ts';
+import { aTenantWorker, tenantSources } from './a-tenant-worker.ts';
+
+function recording() {
+  const seen: WebhookEvent[] = [];
+  const paid = async (event: WebhookEvent): Promise<void> => void seen.push(event);
+  return { seen, sources: tenantSources({ on: { paid }, repairs: { fix: { paid } } }) };
+}
+
+describe("a tenant's queued event", () => {
+  it('is applied once, although another tenant has sent the same ID', async () => {
+    const { seen, sources } = recording();
+    const { run } = await aTenantWorker(sources);
+
+    const outcomes = [await run('shop/acme', '1001'), await run('shop/bolt', '1001'), await run('shop/acme', '1001')];
+
+    expect(outcomes).toEqual(['processed', 'processed', 'duplicate']);
+    expect(seen).toMatchObject([
+      { source: 'shop', tenant: 'acme', id: '1001' },
+      { source: 'shop', tenant: 'bolt', id: '1001' },
+    ]);
+  });
+
+  it('differs from the event of a source without tenants, which has no tenant field', async () => {
+    const { seen, sources } = recording();
+
+    await (await aTenantWorker(sources)).run('plain', '1001');
+
+    expect(seen.map((event) => 'tenant' in event)).toEqual([false]);
+  });
+
+  it.each([
+    ['shop', 'has no tenant, but source shop has findTenant'],
+    ['plain/acme', 'has a tenant, but source plain has no findTenant'],
+    ['repair:fix:shop', 'has no tenant, but source shop has findTenant'],
+    ['repair:fix:plain/acme', 'has a tenant, but source plain has no findTenant'],
+  ])('is parked if it names %s, because it %s', async (source, why) => {
+    const { seen, sources } = recording();
+    const { run, receiver } = await aTenantWorker(sources);
+
+    expect(await run(source, '1001')).toBe('parked');
+
+    expect(seen).toEqual([]);
+    const lastError = { name: 'TenantMismatch', message: expect.stringContaining(why) };
+    expect(receiver.parked()).toMatchObject([{ source, parked: { reason: 'unknown-source', lastError } }]);
+  });
+});
+
+describe('the lookup of qualified sources', () => {
+  it.each([
+    ['shop/acme', ['paid']],
+    ['repair:fix:shop/acme', ['paid']],
+    ['plain', ['paid']],
+    ['shop', []],
+    ['plain/acme', []],
+    ['repair:fix:shop', []],
+    ['repair:fix:plain/acme', []],
+  ])('returns %s under that name, with the rules %j', (name, rules) => {
+    const source = withRepairs(recording().sources).get(name);
+
+    expect([source?.name, [...(source?.rules.keys() ?? [])]]).toEqual([name, rules]);
+  });
+
+  it.each(['other/acme', 'shop/', 'shop/a/b', 'shop/a#b'])('does not know %s', (name) => {
+    expect(withRepairs(recording().sources).get(name)).toBeUndefined();
+  });
+});
