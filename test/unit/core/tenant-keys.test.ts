@@ -26,7 +26,7 @@ describe('the tenant in a key', () => {
   it.each(['1001', 'other/1001', 'shop/other#1001', '/other#', 'outbox:#shop/other#1'])(
     'does not depend on the event ID %s',
     (id) => {
-      const keysOf = (source) => {
+      const keysOf = (source: string) => {
         const key = inboxKey(source, id);
         return [key, outboxId(key, 1), consumerKey(outboxId(key, 1)), inboxKey(repairSource('fix', source), id)];
       };
