@@ -38,9 +38,9 @@ function renderCli(): string {
 function renderMetrics(): string {
   const contract = readFileSync(join(root, 'lambda/contract.ts'), 'utf8');
   const commentOn = (name: string): string => {
-    const comment = new RegExp(`/\\*\\* (.+) \\*/\\n +\\w+: '${name}',`).exec(contract)?.[1];
-    if (comment === undefined) throw new Error(`${name} needs a one-line comment in lambda/contract.ts`);
-    return comment;
+    const comment = new RegExp(`/\\*\\*((?:(?!\\*/).)+)\\*/\\n +\\w+: '${name}',`, 's').exec(contract)?.[1];
+    if (comment === undefined) throw new Error(`${name} needs a comment in lambda/contract.ts`);
+    return comment.replaceAll(/\n +\*? ?/g, ' ').trim();
   };
   return [
     '# Metrics and log fields\n\n## Metrics\n',
