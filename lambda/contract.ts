@@ -142,6 +142,7 @@ export const METRICS = {
   historyOverdueMs: 'HistoryOverdueMs',
 } as const;
 
+/** The name of a metric in the metrics reference, such as `Parked`. */
 export type MetricName = (typeof METRICS)[keyof typeof METRICS];
 
 /**

@@ -21,7 +21,7 @@ export interface AcceptedSource<Bodies> extends Omit<SourceDefinition<never>, 'o
   readonly on: { readonly [Type in keyof Bodies]: AcceptedEntry<Bodies[Type]> };
 }
 
-/** Definitions in which no preset has SDK types: each handler declares its own body type. */
+/** A `SourceDefinition` for each source name. No preset has SDK types, so each handler declares its own body type. */
 export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource> = {
   readonly [Name in keyof Bodies]: AcceptedSource<Bodies[Name]>;
 } & {
@@ -30,7 +30,7 @@ export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends Pre
   };
 };
 
-/** Definitions in which some preset has SDK types. */
+/** A `SourceDefinition` for each source name, where some preset has SDK types. */
 export type TypedSourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource, Outputs> = {
   readonly [Name in keyof Bodies]: IsTyped<At<Presets, Name>> extends true ? unknown : AcceptedSource<Bodies[Name]>;
 } & {

@@ -151,8 +151,9 @@ export interface Source {
   readonly provider: AnyPreset;
   /** Absent if the source has no tenants. */
   readonly findTenant?: FindTenant;
+  /** The rule of each event type. @hidden */
   readonly rules: ReadonlyMap<string, SourceRule<never>>;
-  /** The rules of each repair. Absent if the source has none. */
+  /** The rules of each repair. Absent if the source has none. @hidden */
   readonly repairs?: ReadonlyMap<string, Source['rules']>;
   readonly id: ((event: IdentifiableEvent) => string) | undefined;
   readonly legacyIds?: boolean;

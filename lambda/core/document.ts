@@ -12,6 +12,7 @@ export interface DocumentRequest {
   readonly name: string;
 }
 
+/** The result of a {@link DocumentRequest}. */
 export type DocumentResult =
   | { readonly kind: 'found'; readonly text: string }
   /** The provider says that there is no such document. */

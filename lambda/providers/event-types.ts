@@ -9,6 +9,7 @@ export type StripeEventType =
   | 'v2.core.account.created'
   | 'v2.core.account.updated';
 
+/** The type of a Stripe event that contains its object. */
 type StripeSnapshotType =
   | 'account.updated'
   | 'charge.dispute.created'

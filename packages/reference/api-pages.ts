@@ -1,8 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Application, type TypeDocOptions } from 'typedoc';
+import { Application, Converter, type TypeDocOptions } from 'typedoc';
 import type { PluginOptions } from 'typedoc-plugin-markdown';
+import { addUnexportedTypes, undescribedTypes } from './unexported-types.ts';
 
 const OPTIONS: TypeDocOptions & PluginOptions = {
   plugin: ['typedoc-plugin-markdown'],
@@ -22,11 +23,15 @@ const OPTIONS: TypeDocOptions & PluginOptions = {
   tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
 };
 
+/** A listener priority above those of TypeDoc's own plugins, which must also see the added types. */
+const BEFORE_OTHER_LISTENERS = 1e9;
+
 /**
  * Renders one Markdown page per entry point with TypeDoc.
  *
  * @param entryPoints Source files relative to `root`, by import specifier.
  * @returns The text of each page by file name.
+ * @throws If a page names a type of this repository that no page describes.
  */
 export async function renderApiPages(
   root: string,
@@ -41,8 +46,11 @@ export async function renderApiPages(
       tsconfig: join(import.meta.dirname, 'tsconfig.api.json'),
       entryPoints: Object.values(entryPoints).map((file) => join(root, file)),
     });
+    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, addUnexportedTypes, BEFORE_OTHER_LISTENERS);
     const project = await app.convert();
     if (project === undefined || app.logger.hasErrors()) throw new Error('TypeDoc could not read the entry points');
+    const undescribed = new Set(undescribedTypes(project).map(({ name }) => name));
+    if (undescribed.size > 0) throw new Error(`No page describes these types: ${[...undescribed].join(', ')}`);
     const pages = Object.keys(entryPoints).map((specifier) => ({ specifier, name: specifier.replace('/', '-') }));
     for (const [index, module] of (project.children ?? []).entries()) module.name = pages[index]?.name ?? module.name;
     await app.generateOutputs(project);

@@ -259,6 +259,7 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;
 }
 
+/** @inline */
 type LockKey = string | number | bigint | null | undefined;
 
 /**
@@ -273,7 +274,8 @@ type HelperMethod<Body> = {
   method<Event extends WebhookEvent<Body>, Key extends LockKey>(event: Event, ...rest: Event[]): Key;
 }['method'];
 
-/** Lets a rule class keep a helper method named `rateLimit`. */
+/** Lets a rule class keep a helper method named `rateLimit`. @inline */
 type AnyMethod = (...args: never[]) => unknown;
 
+/** @inline */
 type HelperResult = string | (object & { readonly then?: never });

@@ -1,3 +1,4 @@
+/** @inline */
 type AnyFunction = (...args: never) => unknown;
 
 type Preserved =

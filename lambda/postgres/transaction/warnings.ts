@@ -13,7 +13,7 @@ export const SQL_WARNINGS = [
   'out-of-order',
 ] as const satisfies readonly EventWarning[];
 
-/** A sign that the event's transaction may have changed what a handler or route does. */
+/** A sign that the event's transaction may have changed what a handler or route does. @useDeclaredType */
 export type SqlWarning = (typeof SQL_WARNINGS)[number];
 
 /** Reports a warning. `message` goes to the log, so it must not quote SQL or data. */

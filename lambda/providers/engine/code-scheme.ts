@@ -6,10 +6,11 @@ import type { SecretFormat, Verification } from './scheme.ts';
 export interface CodeRequest {
   /** Upper case. */
   readonly method: string;
-  /** The source's `publicUrl` with the query as sent. Empty if the source has no `publicUrl`. */
+  /** The source's `publicUrl` with the query as sent. Without a `publicUrl`, it is only the query, such as `?id=7`, or empty. */
   readonly url: string;
   /** Lower-case names; repeated headers joined with commas. */
   readonly headers: Readonly<Record<string, string>>;
+  /** The bytes as sent, or after decompression if the scheme's `signs` is `inflated`. */
   readonly body: Uint8Array;
 }
 

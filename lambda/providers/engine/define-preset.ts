@@ -16,8 +16,10 @@ interface Times {
   readonly retryHorizonHours: number;
 }
 
+/** @inline */
 type Usual = 'body' | 'headers' | 'successStatus';
 
+/** The options of `definePreset`: the fields of a preset, with its times in seconds and hours. */
 type Particulars<AScheme extends Scheme | CodeScheme> = Times &
   Omit<ProviderPreset<AScheme>, Usual | 'deadline' | 'retryHorizon'> &
   Partial<Pick<ProviderPreset, Usual>>;

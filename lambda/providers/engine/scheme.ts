@@ -102,7 +102,7 @@ export type PublicKeyScheme = SignatureFields &
 /** A header that holds the secret itself. It does not protect the body. */
 export interface TokenScheme extends SchemeFields {
   readonly kind: 'token';
-  /** Lower case. */
+  /** The header's name, in lower case. Its whole value must equal a secret, including any prefix such as `Bearer `. */
   readonly header: string;
 }
 
@@ -158,6 +158,7 @@ export type RejectionReason =
   /** Authentic, but further in the future than the tolerance. */
   | 'timestamp_too_new';
 
+/** The result of a verifier. A rejected delivery gets 401, except that `no_usable_secret` gets 503. */
 export type Verification =
   | {
       readonly kind: 'verified';

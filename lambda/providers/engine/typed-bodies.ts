@@ -41,6 +41,7 @@ export type BodiesByNameAndAction<Event extends NamedPayload> = UnlessErased<
   { [Each in KeyedPayloads<Event> as Each['name']]: Each['payload'] }
 >;
 
+/** The payloads of an SDK's events, by event name and by name and action. */
 type KeyedPayloads<Event extends NamedPayload> = Event extends unknown
   ? Event | ActionPayloads<Event['name'], Event['payload']>
   : never;
