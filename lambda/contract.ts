@@ -226,7 +226,8 @@ export const MAX_RECEIVES = {
 /**
  * The worker's environment variable from which the CLI learns what the deployed code understands. Version 1 added
  * `events retry` and `events park`, and came with the permissions for them and for `pause`. Version 2 came with the
- * release after 0.4.0, whose functions read the operator's newer notes, such as the switch that stops a repair.
+ * release after 0.4.0, whose functions read the operator's newer notes, such as the switch that stops a repair, and
+ * tenants' envelopes.
  */
 export const WORKER_PROTOCOL = { variable: 'ONCEHOOK_WORKER_PROTOCOL', version: 2 } as const;
 

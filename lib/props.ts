@@ -28,8 +28,8 @@ export interface OncehookProps extends SettingsProps {
    */
   readonly bundling?: BundlingOptions;
   /**
-   * Tables that handlers use as `tables.<key>`, in this account and Region. Handlers may put, update, delete, check,
-   * get and query items, and query indexes. Pass `{ table, actions }` for least privilege.
+   * Tables that handlers and `findTenant` use as `tables.<key>`, in this account and Region. Handlers may put,
+   * update, delete, check, get and query items, and query indexes. Pass `{ table, actions }` for least privilege.
    *
    * @default none
    */

@@ -55,7 +55,7 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
   readonly alarms: readonly Alarm[];
   /** The CloudWatch namespace of the receiver's metrics. */
   readonly metricNamespace: string;
-  /** The URLs to register with providers, by source name. */
+  /** The URLs to register with providers, by source name. For a source with `findTenant`, append `/<name>`. */
   readonly webhookUrls: Readonly<Record<string, string>>;
   readonly #connections: Connections | undefined;
 
@@ -87,7 +87,7 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
         : new Deliveries(this, 'Deliveries', { settings, deliverTo, outbox: outbox.queues, secret });
     const ingress = new Ingress(this, 'Ingress', {
       settings,
-      sources,
+      sources: declarations.sources,
       receive: receive.lambda,
       api,
       path,
@@ -185,7 +185,7 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     return this.#connections;
   }
 
-  /** The URL to register with a source's provider. Throws for an unknown source. */
+  /** The URL to register with a source's provider. With `findTenant`, append `/<name>`. Throws for an unknown source. */
   webhookUrl(source: string): string {
     const url = this.webhookUrls[source];
     if (typeof url === 'string') return url;

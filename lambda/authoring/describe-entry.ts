@@ -23,6 +23,8 @@ export interface SourceDescription {
     /** Whether it accepts only test-mode events. */
     readonly testMode: boolean;
   };
+  /** Present if the source has `findTenant`. */
+  readonly hasTenants?: true;
   readonly onFailure: Source['onFailure'];
   /** Hours without an event before an alarm fires. */
   readonly quietAfterHours: number | undefined;
@@ -114,6 +116,7 @@ function describeSource(source: Source): SourceDescription {
       retryHorizon: provider.retryHorizon,
       testMode: provider.testMode === true,
     },
+    ...(source.findTenant !== undefined && { hasTenants: true }),
     onFailure,
     quietAfterHours: inHours(quietAfter),
     reconcileEveryHours: inHours(reconcileEvery),

@@ -8,6 +8,9 @@ import type { Source } from './define-sources.ts';
 /** Raise it when an older CLI would misread a snapshot. That CLI then falls back to the application's code. */
 const VERSION = 1;
 
+/** The version of a source with `findTenant`, whose URL, secrets and keys an older CLI would get wrong. */
+const TENANTS_VERSION = 2;
+
 /** The placeholder that is stored instead of each function, so that the CLI knows that the option was set. */
 const CODE = '$code';
 
@@ -18,7 +21,7 @@ export const snapshotsKey = (receiver: string): string => `Oncehook${receiver}So
 export function encodeSource(source: Source): string {
   const snapshot = {
     ...source,
-    v: VERSION,
+    v: source.findTenant === undefined ? VERSION : TENANTS_VERSION,
     provider: { ...source.provider, handshake: undefined, secretFields: undefined },
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
@@ -42,7 +45,7 @@ export function decodeSource(json: string): Source | undefined {
       forwarded = [],
       ...source
     } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
-    if (v !== VERSION) return undefined;
+    if (v !== VERSION && v !== TENANTS_VERSION) return undefined;
     const order = { resource: requireCode, sequence: requireCode };
     const ruleOf = (type: string) => ({
       handle: requireCode,

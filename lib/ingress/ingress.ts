@@ -18,6 +18,7 @@ import { Certificate } from 'aws-cdk-lib/aws-certificatemanager';
 import { CfnPermission, type IFunction } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
+import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts';
 import { webhookPath } from '../../lambda/contract.ts';
 import type { Settings } from '../config/settings.ts';
 import { acknowledge } from '../resources/acknowledge.ts';
@@ -25,8 +26,8 @@ import { durabilityOf } from '../resources/durability.ts';
 import { uniqueName } from '../resources/unique-name.ts';
 
 /**
- * The access log records the sender and the route, but no headers, query or body. It also omits the path, because
- * anyone can send a very long one and logs are billed by the byte.
+ * The access log records the sender and the route, but no headers, query or body. Unless a source has tenants, it also
+ * omits the path, because anyone can send a very long one and logs are billed by the byte.
  */
 const ACCESS_LOG_FIELDS = {
   requestId: '$context.requestId',
@@ -43,8 +44,7 @@ const ACCESS_LOG_FIELDS = {
 
 export interface IngressProps {
   readonly settings: Settings;
-  /** Names of the sources. */
-  readonly sources: readonly string[];
+  readonly sources: readonly Pick<SourceDescription, 'name' | 'hasTenants'>[];
   readonly receive: IFunction;
   /** An existing API to add the routes to. Its stages, domain and throttling are left unchanged. */
   readonly api: IHttpApi | undefined;
@@ -56,7 +56,7 @@ export interface IngressProps {
 /**
  * The webhook URLs. Each source has its own HTTP API route, so a request for an unknown source invokes no function. If
  * this construct creates the API, each route also has its own throttle, so a flood on one source does not affect the
- * others.
+ * others. The tenants of a source share its route and its throttle.
  */
 export class Ingress extends Construct {
   /** The API's base URL, without a trailing slash. */
@@ -94,6 +94,7 @@ export class Ingress extends Construct {
       payloadFormatVersion: PayloadFormatVersion.VERSION_2_0,
     });
     // All routes share one permission, because a function's policy is limited to 20 KB, or about fifty statements.
+    // The last wildcard also matches slashes, and so a tenant's name.
     const permission = new CfnPermission(this, 'MayCall', {
       action: 'lambda:InvokeFunction',
       functionName: props.receive.functionArn,
@@ -104,16 +105,19 @@ export class Ingress extends Construct {
         resourceName: `*/*${webhookPath('*', path)}`,
       }),
     });
-    // A new path needs new logical IDs. An unchanged path must keep its IDs: CloudFormation creates a replacement before it
-    // deletes the original, and API Gateway rejects two routes with one key.
+    // A new route key needs a new logical ID, because the stage still has settings for the old key. An unchanged key must
+    // keep its ID: CloudFormation creates a replacement before it deletes the original, and API Gateway rejects two routes
+    // with one key.
     const suffix = path === props.initialPath ? '' : encodeURIComponent(path);
-    const routes = props.sources.map((source) =>
-      this.addRoute(`ANY ${webhookPath(source, path)}`, `Webhook-${source}${suffix}`, integration),
+    const routes = props.sources.map(({ name, hasTenants }) =>
+      hasTenants === true
+        ? this.addRoute(`ANY ${webhookPath(name, path)}/{tenant}`, `TenantWebhook-${name}${suffix}`, integration)
+        : this.addRoute(`ANY ${webhookPath(name, path)}`, `Webhook-${name}${suffix}`, integration),
     );
     // A route receives requests as soon as it exists, so the permission must exist first.
     for (const route of routes) route.node.addDependency(permission);
 
-    const stage = props.api === undefined ? this.addStage(api, routes, settings) : undefined;
+    const stage = props.api === undefined ? this.addStage(api, routes, props) : undefined;
     const domain = stage && this.addDomain(settings, api, stage);
     this.domainTarget = domain?.regionalDomainName;
     this.url = domain === undefined ? urlOf(api) : `https://${domain.name}`;
@@ -137,7 +141,7 @@ export class Ingress extends Construct {
     return route;
   }
 
-  private addStage(api: IHttpApi, routes: readonly CfnRoute[], settings: Settings): HttpStage {
+  private addStage(api: IHttpApi, routes: readonly CfnRoute[], { settings, sources }: IngressProps): HttpStage {
     const accessLog = new LogGroup(this, 'AccessLog', {
       // One statement lets API Gateway write to all log groups with this prefix. Any other name adds its own entry to
       // an account-wide policy, which fills up after a few dozen groups and then fails the deployment.
@@ -157,6 +161,8 @@ export class Ingress extends Construct {
         ...ACCESS_LOG_FIELDS,
         // Shows which providers still use the default endpoint after a move to a custom domain.
         ...(settings.domainName !== undefined && { domainName: '$context.domainName' }),
+        // The route key has only the placeholder for a tenant's name.
+        ...(sources.some(({ hasTenants }) => hasTenants) && { path: '$context.path' }),
       }),
     };
     throttleEach(routes, defaultChild, throttle);
@@ -203,13 +209,16 @@ function rejectDuplicateRoute(route: CfnRoute): void {
       const others = route.node.root.node
         .findAll()
         .filter((other) => other instanceof CfnRoute)
-        .filter((other) => other !== route && other.apiId === route.apiId && other.routeKey === route.routeKey);
+        .filter((other) => other !== route && other.apiId === route.apiId && patternOf(other) === patternOf(route));
       return others.map(
         ({ node }) => `the route "${route.routeKey}" is taken by ${node.path}: give the receiver another \`path\``,
       );
     },
   });
 }
+
+/** Routes that differ only in the names of their path parameters match the same requests. */
+const patternOf = ({ routeKey }: CfnRoute): string => routeKey.replaceAll(/(?<=\/)\{[^+}]+\}/g, '{}');
 
 /** Gives each route its own throttle. The CDK's `HttpStage` has no prop for this. */
 function throttleEach(

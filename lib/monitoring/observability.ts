@@ -71,7 +71,8 @@ export class Observability extends Construct {
               add(`${finding}-${name}`, reconcileAlarm(metrics, name, finding)),
             ),
       ),
-      ...groupSources(sources.map(({ name }) => name)).map((group) =>
+      // A tenant controls its own secret, and must not be able to fire an alarm with it.
+      ...groupSources(sources.flatMap(({ name, hasTenants }) => (hasTenants === true ? [] : name))).map((group) =>
         add(`WrongSignature-${group[0]}`, wrongSignatureAlarm(metrics, group)),
       ),
     ];

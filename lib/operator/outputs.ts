@@ -35,11 +35,11 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
   if (ingress.domainTarget !== undefined) {
     add('DomainTarget', ingress.domainTarget, 'Target for the CNAME or alias record of your domain');
   }
-  for (const { name: source } of props.sources) {
+  for (const { name: source, hasTenants } of props.sources) {
     add(
       `WebhookUrl${pascalCase(source)}`,
       `${ingress.url}${webhookPath(source, props.path)}`,
-      `Webhook URL to register with the provider of ${source}`,
+      `Webhook URL to register with the provider of ${source}${hasTenants === true ? "; append a slash and the tenant's name" : ''}`,
     );
   }
   add('SigningSecretName', props.secret.arn, 'ARN of the secret that holds the signing secrets');

@@ -1,0 +1,104 @@
+import { App, Stack } from 'aws-cdk-lib';
+import { Template } from 'aws-cdk-lib/assertions';
+import { HttpApi } from 'aws-cdk-lib/aws-apigatewayv2';
+import { HttpUrlIntegration } from 'aws-cdk-lib/aws-apigatewayv2-integrations';
+import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
+import { StringParameter } from 'aws-cdk-lib/aws-ssm';
+import { describe, expect, it } from 'vitest';
+import { defineSources } from '../../lambda/authoring/define-sources.ts';
+import { describeSources } from '../../lambda/authoring/describe-entry.ts';
+import { Receiver } from '../../lib/receiver.ts';
+import { aFolder } from './a-folder.ts';
+import { aPreset, aStack, standInBundles } from './a-stack.ts';
+import { grantsOf, nameOf } from './policy-statements.ts';
+import { onlyResource, resourcesOf, resourcesOfType } from './template.ts';
+
+const plain = { provider: aPreset(), on: { thing: async () => {} } };
+const withTenants = { ...plain, findTenant: async () => undefined };
+
+const routesOf = (template: Template) =>
+  Object.fromEntries(
+    Object.entries(resourcesOfType(template, 'AWS::ApiGatewayV2::Route')).map(([id, { Properties }]) => [
+      Properties.RouteKey,
+      id,
+    ]),
+  );
+
+describe('a stack in which one source gains findTenant', () => {
+  const { template: before } = aStack();
+  const { template } = aStack({ sources: defineSources({ patient: plain, 'second-shop': withTenants }) });
+  const stage = onlyResource(template, 'AWS::ApiGatewayV2::Stage').Properties;
+
+  it("has one throttled route for all of that source's tenants, and none without a name", () => {
+    const keys = ['ANY /webhooks/patient', 'ANY /webhooks/second-shop/{tenant}'];
+
+    expect(Object.keys(routesOf(template))).toEqual(keys);
+    expect(Object.keys(stage.RouteSettings)).toEqual(keys);
+  });
+
+  it('replaces that route instead of renaming it, removes its WrongSignature alarm, and keeps the other resources', () => {
+    const [earlier, later] = [resourcesOf(before), resourcesOf(template)];
+
+    const changed = Object.keys({ ...earlier, ...later }).filter((id) => id in earlier !== id in later);
+
+    expect(changed).toEqual([
+      routesOf(before)['ANY /webhooks/second-shop'],
+      expect.stringMatching(/^ObservabilityWrongSignaturesecondshop/),
+      routesOf(template)['ANY /webhooks/second-shop/{tenant}'],
+    ]);
+  });
+
+  it('logs the path, which has the name that a request used', () => {
+    expect(JSON.parse(stage.AccessLogSettings.Format)).toMatchObject({ path: '$context.path' });
+  });
+
+  it('outputs a URL that ends in the source, and says what to append', () => {
+    const { Value, Description } = template.toJSON()['Outputs'].WebhookUrlSecondShop;
+
+    expect(Value).toEqual(before.toJSON()['Outputs'].WebhookUrlSecondShop.Value);
+    expect(Description).toContain("append a slash and the tenant's name");
+  });
+});
+
+describe('a receiver on an existing API, whose only source has tenants', () => {
+  function build() {
+    const stack = new Stack(new App({ outdir: aFolder(), stackTraces: false, builtinCloudFormationValidation: false }));
+    const api = new HttpApi(stack, 'Api');
+    const hooks = new Receiver(stack, 'Hooks', {
+      api,
+      path: '/v1/hooks',
+      history: false,
+      declarations: { sources: describeSources(defineSources({ shop: withTenants })), consumer: false },
+      bundles: standInBundles(),
+    });
+    return { stack, api, hooks };
+  }
+
+  it('has its route below the path, and can be granted secrets and parameters by prefix', () => {
+    const { stack, hooks } = build();
+    Secret.fromSecretNameV2(stack, 'Secrets', 'tenants/*').grantRead(hooks);
+    StringParameter.fromSecureStringParameterAttributes(stack, 'Parameters', { parameterName: '/tenants/*' }).grantRead(
+      hooks,
+    );
+
+    const template = Template.fromStack(stack);
+
+    const grants = Object.entries(resourcesOfType(template, 'AWS::IAM::Policy'))
+      .filter(([id]) => id.startsWith('HooksReceiveRole'))
+      .flatMap(([, { Properties }]) => grantsOf(Properties.PolicyDocument.Statement));
+    const permissions = Object.values(resourcesOfType(template, 'AWS::Lambda::Permission'));
+    expect(Object.keys(routesOf(template))).toEqual(['ANY /v1/hooks/shop/{tenant}']);
+    expect(permissions.map(({ Properties }) => nameOf(Properties.SourceArn))).toContainEqual(
+      expect.stringMatching(/\/\*\/\*\/v1\/hooks\/\*$/),
+    );
+    expect(grants).toContainEqual(expect.stringMatching(/^secretsmanager:GetSecretValue .*:secret:tenants\/\*/));
+    expect(grants).toContainEqual(expect.stringMatching(/^ssm:GetParameter .*:parameter\/tenants\/\*$/));
+  });
+
+  it('fails synthesis if the API has that route with another name for the parameter', () => {
+    const { stack, api } = build();
+    api.addRoutes({ path: '/v1/hooks/shop/{id}', integration: new HttpUrlIntegration('Old', 'https://example.com') });
+
+    expect(() => Template.fromStack(stack)).toThrow('the route "ANY /v1/hooks/shop/{tenant}" is taken by');
+  });
+});
