@@ -14,12 +14,14 @@ import { ANY_SECRET } from '../secret/secret-format.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { deployedWindow } from '../toolkit/deployed-window.ts';
 import { describeMistake, describeProblem } from '../toolkit/new-secret.ts';
-import { type Finding, fail, ok, runCheck, warn } from './check.ts';
+import { type Finding, fail, ok, runCheck, skip, warn } from './check.ts';
 
 /** Each source needs a usable signing secret. Findings never include any part of one. */
 export const checkSecrets = (lists: SecretLists, names: readonly string[], sources: Sources): readonly Finding[] =>
   names.map((name) => {
     const check = `secret of ${name}`;
+    if (sources.get(name)?.findTenant !== undefined)
+      return skip(check, "not checked: findTenant reads each tenant's secrets from your own store");
     const secrets = secretsOf(lists, name);
     const fix = `Run: ${suggestInResult('secret set', name)}`;
     if (secrets === 'broken') return fail(check, `not a list of strings, so every delivery gets 503. ${fix}`);

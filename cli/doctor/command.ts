@@ -31,6 +31,7 @@ const HELP = `
 Probes send a request for an unknown source (expecting 404), a wrong signature (401) and a signed
 event of an unhandled type (ignored). They run no handler, but appear in metrics and event history.
 --probe does run a handler, so use a source dedicated to testing.
+The secrets and probes of a source with findTenant are not checked.
 
 --deep replaces the probes with a self-test. It runs none of your handlers or hooks, and deletes its
 events afterward. Each forwarding URL gets one request without an event. It also needs the policy in

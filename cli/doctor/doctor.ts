@@ -56,7 +56,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   const since = once(() => recentStart(deployment, clock.now()));
   yield await runCheck(
     'wrong signatures',
-    (check) => unlessUnreported(deployment, checkSignatures(check, deployment, clock.now(), since)),
+    (check) => unlessUnreported(deployment, checkSignatures(check, deployment, sources, clock.now(), since)),
     warn,
   );
   yield await runCheck(
@@ -112,6 +112,8 @@ function probeWithSecret(
   run: (source: Source, secret: string) => Promise<readonly Finding[]>,
 ): Promise<readonly Finding[]> {
   return runCheck(`probe of ${deployed.name}`, async (check) => {
+    if (deployed.findTenant !== undefined)
+      return [skip(check, "not checked: it needs a tenant's name and secret. Use the send command with --tenant.")];
     const secret = usableSecret(deployed, lists);
     // `checkSecrets` has already reported the missing or unusable secret.
     if (secret === undefined) return [];

@@ -1,9 +1,10 @@
+import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { METRICS } from '../../lambda/contract.ts';
 import { type EpochMs, epochMs, hours, toIso } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { DataPoint } from '../aws/metrics.ts';
 import { suggestInResult } from '../base/suggest.ts';
-import { type Finding, fail, ok, warn } from './check.ts';
+import { type Finding, fail, ok, skip, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod } from './recent-period.ts';
 
 /** How far back to look. A source with a few events a day may have had no delivery in the last 15 minutes. */
@@ -20,18 +21,23 @@ const QUERIES = [METRICS.wrongSignature, METRICS.received].map((name) => ({ name
 export async function checkSignatures(
   check: string,
   deployment: Pick<Deployment, 'metrics' | 'sourceNames' | 'isLocal'>,
+  sources: Sources,
   now: EpochMs,
   recentStart: () => Promise<EpochMs>,
 ): Promise<readonly Finding[]> {
   const metrics = await deployment.metrics();
   const period = metricPeriod(deployment, now - hours(LOOKBACK_HOURS), now);
   const findings: Finding[] = [];
-  for (const source of deployment.sourceNames) {
+  const withTenants = deployment.sourceNames.filter((name) => sources.get(name)?.findTenant !== undefined);
+  const others = deployment.sourceNames.filter((name) => !withTenants.includes(name));
+  for (const source of others) {
     const [wrong = [], verified = []] = await metrics.readSeries(QUERIES, source, period);
     if (wrong.length > 0) findings.push(...judge(source, wrong, verified, await recentStart()));
   }
-  if (findings.length > 0) return findings;
-  return [ok(check, `no source has reported one since its last verified event, in ${LOOKBACK_HOURS} hours`)];
+  if (findings.length === 0 && others.length > 0)
+    findings.push(ok(check, `no source has reported one since its last verified event, in ${LOOKBACK_HOURS} hours`));
+  const detail = "not checked: the receive function's log has each tenant's rejected deliveries";
+  return [...findings, ...withTenants.map((source) => skip(`signatures of ${source}`, detail))];
 }
 
 function judge(

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
@@ -11,7 +12,7 @@ import { withoutResidue } from '../base/pasted-text.ts';
 import { plural } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { requireIdentifyingSource } from '../toolkit/deployed-sources.ts';
+import { findSource, requireIdentifyingSource } from '../toolkit/deployed-sources.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { readSecret } from '../toolkit/new-secret.ts';
 import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
@@ -86,6 +87,11 @@ export async function runReconcile(
   const includeUnconfirmed = options.includeUnconfirmed === true;
   if (includeUnconfirmed && options.resend !== true) throw new UserError('--include-unconfirmed requires --resend.');
   const deployment = await openTarget(options, context);
+  if ((await findSource(deployment, context, withoutTenant(sourceName)))?.findTenant !== undefined) {
+    throw new UserError(
+      "Tenants cannot be reconciled, because each has its own account at the provider. Ask the tenant to resend events from the provider's dashboard.",
+    );
+  }
   const source = await requireIdentifyingSource(deployment, context, sourceName);
   const { api, url, findEndpoints } = chooseApi(source, options.last, options);
   const client = await openProvider(context, { api, url, key: await readApiKey(api, context) });

@@ -26,6 +26,8 @@ interface SecretOptions extends StoreOptions {
 interface SecretRequest extends SecretOptions, DropRequest {
   readonly store: SigningSecretStore;
   readonly format: SecretFormat | undefined;
+  /** Whether the source has got tenants since its secrets were stored. */
+  readonly isUnused: boolean;
 }
 
 export function addSecretCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
@@ -53,15 +55,19 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
         if (args.length > 1) throw new UserError(NEVER_AN_ARGUMENT);
         const { store, findSource, metrics } = await openStore(source, options, context);
         const format = await secretFormatOf(source, findSource).catch(async (error: unknown) => {
-          // The secrets of a removed source can still be shown and dropped.
+          // The secrets of a source that was removed, or that got tenants, can still be shown and dropped.
           if ((name === 'show' || name === 'drop') && (await readSecrets(store, source)).length > 0) return undefined;
           throw (await forwardingSecretError(source, context)) ?? error;
         });
+        const isUnused =
+          format === undefined && (await findSource(source).catch(() => undefined))?.findTenant !== undefined;
+        if (isUnused) context.terminal.note(`note: ${source} has tenants, so these secrets are no longer used.`);
         const request = {
           ...options,
           store,
           source,
           format,
+          isUnused,
           metrics,
           terminal: context.terminal,
           now: context.clock.now(),
@@ -115,6 +121,7 @@ Exit codes:
 
 const HELP = `
 The receiver loads a new secret within 5 minutes, or on the first signature mismatch.
+These commands do not apply to a source with findTenant, whose secrets stay in your own store.
 ${EXIT_CODES}
 
 Examples:
@@ -151,7 +158,8 @@ async function drop(request: SecretRequest): Promise<SecretChange> {
     throw new UserError('--index must be an integer, starting at 1.');
   if (index !== '1' && (await readSecrets(store, source)).length > 1) await confirmDrop(request);
   const change = await dropSecret(store, source, index === undefined ? undefined : Number(index));
-  if (change.secrets.length === 0) terminal.note(`note: Until you set a secret, ${withoutSecret(source)}.`);
+  if (change.secrets.length === 0 && !request.isUnused)
+    terminal.note(`note: Until you set a secret, ${withoutSecret(source)}.`);
   return change;
 }
 

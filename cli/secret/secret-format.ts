@@ -1,6 +1,8 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isName, targetOfSecretName } from '../../lambda/core/outbox/target.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
 
@@ -8,7 +10,7 @@ import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
  * The format of the secret of a source, of `deliver:<target>` or of `reconcile:<source>`.
  *
  * @returns `undefined` when the source's definition is unavailable.
- * @throws UserError for an unknown source.
+ * @throws UserError for an unknown source, or one with tenants.
  */
 export async function secretFormatOf(
   name: string,
@@ -16,7 +18,14 @@ export async function secretFormatOf(
 ): Promise<SecretFormat | undefined> {
   if (isName(targetOfSecretName(name) ?? '')) return standardWebhooks().scheme.secret;
   const reconciled = sourceOfApiKeyName(name);
-  const source = await findSource(reconciled ?? name);
+  const { source: sourceName, tenant } = splitTenant(reconciled ?? name);
+  const source = await findSource(sourceName);
+  if (source?.findTenant !== undefined) {
+    throw new UserError(
+      `${sourceName} has tenants, and findTenant reads their secrets from your own store. Manage them there.`,
+    );
+  }
+  if (tenant !== undefined) throw new UserError(`Pass only the source's name, ${sourceName}.`);
   return reconciled === undefined ? source?.provider.scheme.secret : API_KEY;
 }
 

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -44,7 +45,7 @@ Columns:
   Rejected    invalid requests, such as a wrong signature
 
 A repair has its own row, and its duplicates are not dedup hits. "Other sources" is the rest of the total,
-such as the events of a source that was removed.
+such as the events of a source that was removed. A source's row includes all of its tenants.
 
 CloudWatch metrics can lag by about two minutes. Waiting and parked events and messages are counted now,
 whatever the period. Parked ones are counted for all sources together.
@@ -63,6 +64,8 @@ const LONGEST = days(455);
 
 async function runStats(options: StatsOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
+  if (splitTenant(options.source ?? '').tenant !== undefined)
+    throw new UserError("Metrics are not recorded by tenant. Pass only the source's name to --source.");
   const deployment = await openTarget(options, context);
   requireSourceName(deployment, options.source);
   const metrics = await deployment.metrics();

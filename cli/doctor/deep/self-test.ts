@@ -1,10 +1,12 @@
 /** `doctor --deep`: starts every function, and sends synthetic events only if nothing is known to be broken. */
+
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
 import { createAlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
 import { plural } from '../../base/printable.ts';
+import { deployedSources } from '../../toolkit/deployed-sources.ts';
 import { type Finding, fail, ok, runCheck, warn } from '../check.ts';
 import { checkMappings } from '../checks.ts';
 import { checkMonitoring } from './monitoring-checks.ts';
@@ -84,7 +86,9 @@ async function checkRoute({ deployment, post }: Deps, source: string, isLarge: b
   const check = `route of ${source}`;
   const body = Buffer.from(buildBody('echo', isLarge ? 'large' : 'duplicates'));
   const headers = { 'content-type': 'application/json', [ECHO_HEADER]: '1' };
-  const response = await post({ url: `${deployment.webhooksUrl}/${source}`, headers, body });
+  // The function responds before it looks up a tenant, so any name reaches it.
+  const name = (await deployedSources(deployment))?.get(source)?.findTenant === undefined ? '' : '/oncehook-doctor';
+  const response = await post({ url: `${deployment.webhooksUrl}/${source}${name}`, headers, body });
   if (response.kind === 'unreachable') return fail(check, response.reason);
   const digest = response.headers[ECHO_HEADER];
   if (digest === undefined)

@@ -1,0 +1,106 @@
+/** The commands that concern a source's secrets, URL or metrics, for a source with `findTenant`. */
+import { beforeEach, describe, expect, it } from 'vitest';
+import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
+import { defineSources, stripe } from '../../../lambda/oncehook.ts';
+import { createReceiver } from '../../support/receiver.ts';
+import { anOperatorOfADeployment } from './a-deployment.ts';
+import { postTo } from './an-operator.ts';
+
+const SECRET = 'whsec_abcdefghijklmnopqrstuvwxyz012345';
+const plain = { provider: stripe(), on: { 'invoice.paid': async () => {} } };
+const sources = defineSources({ stripe: plain, shop: { ...plain, findTenant: async () => undefined } });
+const snapshots = [...sources.values()].map(encodeSource);
+
+let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
+beforeEach(async () => {
+  scene = await anOperatorOfADeployment();
+  const deployed = snapshots.flatMap((snapshot) => decodeSource(snapshot) ?? []);
+  Object.assign(scene.deployment, {
+    sourceNames: [...sources.keys()],
+    sources: async () => new Map(deployed.map((source) => [source.name, source])),
+  });
+});
+
+async function run(command: string) {
+  const post = postTo(await createReceiver(sources, JSON.parse(scene.secrets.value ?? '')));
+  const operator = scene.operate({ post, stdin: SECRET });
+  return { code: await operator.run(...command.split(' ')), ...operator };
+}
+
+it('only a source with tenants has a snapshot version that release 0.4 does not read', () => {
+  expect(snapshots.map((snapshot) => JSON.parse(snapshot).v)).toEqual([1, 2]);
+});
+
+describe('doctor', () => {
+  const about = (source: string, lines: readonly string[]) => lines.filter((line) => line.includes(` of ${source}`));
+
+  it('reports the secrets and probes as not checked, and still checks the other source', async () => {
+    const { code, printed } = await run('doctor');
+
+    expect(code).toBe(0);
+    expect(about('shop', printed)).toEqual([
+      expect.stringMatching(/^skip {2}secret of shop: not checked/),
+      expect.stringMatching(/^skip {2}signatures of shop: not checked/),
+      expect.stringMatching(/^skip {2}probe of shop: not checked.* --tenant/),
+    ]);
+    expect(about('stripe', printed)).toEqual(Array(3).fill(expect.stringMatching(/^ok/)));
+  });
+
+  it('does not use a secret that the source had before it got tenants, even with --probe', async () => {
+    scene.secrets.overwrite(JSON.stringify({ stripe: [SECRET], shop: [SECRET] }));
+
+    const { printed } = await run('doctor --probe shop --probe-type invoice.paid');
+
+    expect(about('shop', printed)).toEqual(Array(4).fill(expect.stringMatching(/^skip/)));
+  });
+});
+
+describe('secret', () => {
+  it.each(['set shop', 'add shop', 'show shop', 'drop shop', 'set shop/acme'])(
+    '%s explains where the secrets are, and changes nothing',
+    async (command) => {
+      const before = scene.secrets.value;
+
+      const { code, noted } = await run(`secret ${command}`);
+
+      expect([code, scene.secrets.value]).toEqual([1, before]);
+      expect(noted.at(-1)).toContain('findTenant reads their secrets from your own store');
+    },
+  );
+
+  it('drops a secret that the source had before it got tenants, without predicting an outage', async () => {
+    scene.secrets.overwrite(JSON.stringify({ stripe: [SECRET], shop: [SECRET] }));
+
+    const { code, noted } = await run('secret drop shop --index 1');
+
+    expect(code).toBe(0);
+    expect(JSON.parse(scene.secrets.value ?? '').shop ?? []).toEqual([]);
+    expect(noted.join()).toContain('no longer used');
+    expect(noted.join()).not.toContain('503');
+  });
+});
+
+it.each(['shop', 'shop/acme'])('reconcile %s explains that it cannot check tenants', async (source) => {
+  const { code, noted } = await run(`reconcile ${source}`);
+
+  expect(code).toBe(1);
+  expect(noted.at(-1)).toContain('each has its own account at the provider');
+});
+
+describe('stats', () => {
+  it('has one row for all tenants of a source', async () => {
+    scene.points.set('Received', [7]);
+
+    const { code, printed } = await run('stats');
+
+    expect(code).toBe(0);
+    expect(printed).toContainEqual(expect.stringMatching(/^shop +7 /));
+  });
+
+  it('rejects a tenant instead of showing zeros for it', async () => {
+    const { code, noted } = await run('stats --source shop/acme');
+
+    expect([code, scene.asked]).toEqual([1, []]);
+    expect(noted.at(-1)).toContain('Metrics are not recorded by tenant');
+  });
+});
