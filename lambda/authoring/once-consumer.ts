@@ -12,6 +12,8 @@ import { routeByTopic, topicProblems } from './topic-map.ts';
 export interface ConsumedMessage<Payload = JsonValue> {
   /** The outbox ID, which is the same on every delivery of the message. */
   readonly id: string;
+  /** The tenant of the event that emitted the message. Absent if its source has no tenants. */
+  readonly tenant?: string | undefined;
   /** The topic passed to `work.emit`. */
   readonly topic: string;
   /** The payload passed to `work.emit`, parsed from JSON and not validated. Integers beyond 2^53 are `bigint`. */

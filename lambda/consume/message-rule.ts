@@ -5,6 +5,7 @@ import { summarise } from '../core/failure.ts';
 import type { Handler, SourceRule } from '../core/handler/handler.ts';
 import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
 import { storeOf } from '../core/handler/store-of.ts';
+import { tenantFieldOf } from '../core/inbox/tenant-keys.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { Store } from '../process/store.ts';
 
@@ -28,7 +29,7 @@ export function messageRule<Payload>(
     (run: MessageHandler<Payload>): Handler<Payload> =>
     async ({ body }, work) => {
       try {
-        return await run({ ...name, payload: body }, work);
+        return await run({ ...name, ...tenantFieldOf(name.id), payload: body }, work);
       } catch (error) {
         // The delay is capped at what SQS allows, and the consumer can ask again for the rest. An uncapped delay could
         // use up the total of 24 hours at once.

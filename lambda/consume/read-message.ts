@@ -1,6 +1,6 @@
 import { parseJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { inboxEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { consumerEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
@@ -26,7 +26,7 @@ export function readMessage(message: QueueMessage): ReadMessage {
   if (receivedAt === undefined) return { kind: 'unreadable', reason: 'it has no timestamp' };
 
   const rawBody = Buffer.from(message.body);
-  const eventId = inboxEventId(id);
+  const eventId = consumerEventId(id);
   return {
     kind: 'read',
     name: { id, topic, group },

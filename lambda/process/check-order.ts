@@ -11,6 +11,7 @@
  * These reads do not prevent races. The commit's conditions do, and an event whose commit they reject is checked here
  * again.
  */
+
 import { ALSO_SOURCE, type ChangeName } from '../core/inbox/change-name.ts';
 import { sequenceKey } from '../core/inbox/inbox-key.ts';
 import type { EventOrder } from '../core/inbox/order.ts';
@@ -24,6 +25,7 @@ import {
   sequencesOf,
 } from '../core/inbox/sequence.ts';
 import { compareSequences } from '../core/inbox/sequence-number.ts';
+import { forTenant, splitTenant } from '../core/inbox/tenant-keys.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import type { OutOfOrder } from './verdict.ts';
@@ -67,7 +69,8 @@ export async function decideOrder(
   const conflicts = conflictOf(own, await read(own.key));
   const last = shared && (await read(shared.key));
   const sharedConflicts = shared === undefined ? [] : conflictOf(shared, last);
-  const peers = rule.orderPeers ?? [];
+  const { tenant } = splitTenant(event.source);
+  const peers = (rule.orderPeers ?? []).map((peer) => forTenant(peer, tenant));
   if (order.scope !== undefined) {
     // A scope that has no sequence yet is checked against the sequences of its other sources instead.
     conflicts.push(...(last === undefined ? await conflictsWith(peers) : sharedConflicts));
@@ -89,7 +92,7 @@ export async function decideOrder(
     if (!isReplayedTie && order.scope === undefined && !conflicts.some(({ key }) => key === shared?.key)) {
       // `sequence reset` resets the sequences listed in `conflicts`. The list must include the default scope's sequence
       // if this source set it, or every event after a reset would wait for a twin.
-      const inDefault = shared === undefined ? await conflictsWith([ALSO_SOURCE]) : sharedConflicts;
+      const inDefault = shared === undefined ? await conflictsWith([forTenant(ALSO_SOURCE, tenant)]) : sharedConflicts;
       conflicts.push(...inDefault.filter((each) => each.last.sequence === conflicts[0]?.last.sequence));
     }
     return isReplayedTie && (await isHeldByClearedTwin(attempt, alsoOnce, conflicts))

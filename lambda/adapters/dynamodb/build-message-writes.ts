@@ -11,7 +11,7 @@
 
 import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
-import { consumerKey, inboxEventId, OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
+import { consumerEventId, consumerKey, OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
 import { type InboxRow, storedType } from '../../core/inbox/inbox-row.ts';
 import type { OperatorAction } from '../../core/inbox/row-notes.ts';
 import { type EpochMs, toIso } from '../../core/time.ts';
@@ -79,7 +79,7 @@ export function buildCreateHeld(
   const attributes = {
     v: SCHEMA_VERSION,
     source: OUTBOX_SOURCE,
-    eventId: inboxEventId(id),
+    eventId: consumerEventId(id),
     type: storedType(topic),
     receivedAt: toIso(createdAt),
     // The first claim stores the hash.

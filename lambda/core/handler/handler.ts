@@ -56,7 +56,7 @@ export interface StepOptions<T> {
   readonly alreadyDone?: (key: string) => Promise<T | undefined>;
   /**
    * The form of the idempotency key. `hash` is the hex SHA-256 of the source, event ID and step name. `event-id` is the
-   * event ID itself. After {@link Work.alsoOnce}, both use the change's name instead of the event.
+   * event ID itself, or `<tenant>/<id>` for a tenant. After {@link Work.alsoOnce}, both use the change's name instead of the event.
    *
    * @default 'hash'
    */
@@ -139,7 +139,7 @@ export interface Work {
    * Call it before any step with an effect. Later steps do not start if a twin was applied, and concurrent twins get the
    * same idempotency keys. Those steps must finish before any {@link Work.get}.
    *
-   * @param name Identifies the change across all sources.
+   * @param name Identifies the change across all sources. Each tenant has its own names.
    * @throws OncehookError `INVALID_WORK` for a blank name or a second, different name.
    */
   alsoOnce(name: string): void;
@@ -190,8 +190,8 @@ export interface EventRule<Body = unknown> {
   /** Drops events that arrive out of order. With `forward` or `publish` it also locks the resource, and excludes `serialize`. */
   readonly order?: OrderRule<Body>;
   /**
-   * Runs one event at a time per key, across all sources. Use it to fetch a resource's current state and write it. It
-   * does not order events. Fetch outside `work.step`, because a recorded result goes stale.
+   * Runs one event at a time per key, across all sources. Each tenant has its own keys. Use it to fetch a resource's
+   * current state and write it. It does not order events. Fetch outside `work.step`, because a recorded result goes stale.
    *
    * Return a string of at most 1,024 bytes or an integer, or `null` or `undefined` for no lock. If the key is invalid or
    * the function throws, the event is parked.

@@ -11,13 +11,15 @@ export interface RateLimit<Body = unknown> {
   /**
    * Returns the event's tenant, such as a shop or an account. Each tenant then has its own limit, and one tenant's
    * backlog does not delay the others. It receives the body before any `schema` is applied. If it throws or returns
-   * nothing, the event uses a shared limit, and the worker logs a warning.
+   * nothing, the event uses a shared limit, and the worker logs a warning. With `findTenant`, two tenants never share a key's
+   * limit, and `(event) => event.tenant` gives each its own.
    *
    * @default one limit for all events
    */
   readonly key?:
     | ((event: {
         readonly source: string;
+        readonly tenant?: string | undefined;
         readonly id: string;
         readonly type: string;
         readonly body: Body;

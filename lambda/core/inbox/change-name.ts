@@ -1,4 +1,5 @@
 import { inboxEventId, inboxKey } from './inbox-key.ts';
+import { forTenant } from './tenant-keys.ts';
 
 /** Identifies a change: either by its event, or by the name that the handler passed to `work.alsoOnce`. */
 export interface ChangeName {
@@ -28,12 +29,13 @@ export const ALSO_MESSAGE_SOURCE = 'also:outbox';
  * Identifies a change that a consumer named with `alsoOnce`. Only `key` differs from the result of `changeNamed`.
  * `source` and `eventId` stay the same, because idempotency keys are derived from them.
  */
-export function messageNamed(name: string): ChangeName {
-  const shared = changeNamed(name);
-  return { ...shared, key: inboxKey(ALSO_MESSAGE_SOURCE, shared.eventId), sharedKey: shared.key };
+export function messageNamed(name: string, tenant?: string): ChangeName {
+  const shared = changeNamed(name, tenant);
+  return { ...shared, key: inboxKey(forTenant(ALSO_MESSAGE_SOURCE, tenant), shared.eventId), sharedKey: shared.key };
 }
 
-export function changeNamed(name: string): ChangeName {
+export function changeNamed(name: string, tenant?: string): ChangeName {
   const eventId = inboxEventId(name);
-  return { source: ALSO_SOURCE, eventId, key: inboxKey(ALSO_SOURCE, eventId) };
+  const source = forTenant(ALSO_SOURCE, tenant);
+  return { source, eventId, key: inboxKey(source, eventId) };
 }

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { stringifyJson } from '../encoding/json.ts';
 import type { InboundEvent } from '../event.ts';
+import { tenantOfKey } from './tenant-keys.ts';
 
 /**
  * The longest event ID that is stored unhashed, in UTF-8 bytes. It fits every known provider's IDs, and keeps a
@@ -46,8 +47,14 @@ export const inboxKey = (source: string, eventId: string): string => `${source}#
 /** `<inbox key>#<n>`, n counting from 1; the same on every attempt, so consumers can deduplicate. */
 export const outboxId = (key: string, n: number): string => `${key}#${n}`;
 
+/**
+ * The event ID of the consumer's inbox row for a message. A tenant's message ID is never hashed, so that the key names the
+ * tenant. It has fewer than 500 bytes.
+ */
+export const consumerEventId = (id: string): string => (tenantOfKey(id) === undefined ? inboxEventId(id) : id);
+
 /** The key of the consumer's inbox row for a message. */
-export const consumerKey = (id: string): string => inboxKey(OUTBOX_SOURCE, inboxEventId(id));
+export const consumerKey = (id: string): string => inboxKey(OUTBOX_SOURCE, consumerEventId(id));
 
 /** The inbox key of the event in an outbox ID. */
 export const eventOfMessage = (id: string): string => id.slice(0, Math.max(0, id.lastIndexOf('#')));

@@ -3,6 +3,8 @@ import { isRetryLater, Permanent } from '../handler/handler-errors.ts';
 import type { EpochMs } from '../time.ts';
 import { sequenceKey } from './inbox-key.ts';
 import { type EventOrder, MAX_RESOURCE_BYTES } from './order.ts';
+import { scopeOf } from './sequence.ts';
+import { forTenant } from './tenant-keys.ts';
 
 /**
  * The key prefix of locks, which are stored in the same tables as sequences. No sequence key has this prefix, because
@@ -11,11 +13,15 @@ import { type EventOrder, MAX_RESOURCE_BYTES } from './order.ts';
 export const LOCK_PREFIX = 'lock:';
 
 /**
- * The row key of an event's lock, or `undefined` if it needs none. Keys are shared by all sources.
+ * The row key of an event's lock, or `undefined` if it needs none. Keys are shared by all sources, but not by tenants.
  *
  * @throws Permanent if `serialize` throws or returns an invalid key, which a retry would not change.
  */
-export function readLockKey<Event>(serialize: (event: Event) => unknown, event: Event): string | undefined {
+export function readLockKey<Event>(
+  serialize: (event: Event) => unknown,
+  event: Event,
+  tenant?: string,
+): string | undefined {
   let given: unknown;
   try {
     given = serialize(event);
@@ -27,7 +33,7 @@ export function readLockKey<Event>(serialize: (event: Event) => unknown, event: 
   if (given === undefined || given === null) return undefined;
   const key = typeof given === 'bigint' || Number.isSafeInteger(given) ? String(given) : given;
   if (typeof key === 'string' && key.trim() !== '' && Buffer.byteLength(key) <= MAX_RESOURCE_BYTES) {
-    return sequenceKey(LOCK_PREFIX, key.toWellFormed());
+    return sequenceKey(forTenant(LOCK_PREFIX, tenant), key.toWellFormed());
   }
   // An async function's rejection must not end the process.
   if (given instanceof Promise) given.catch(() => {});
@@ -39,10 +45,10 @@ export function readLockKey<Event>(serialize: (event: Event) => unknown, event: 
 
 /**
  * The row key of the lock on an ordered event's resource. It cannot collide with a `serialize` lock, whose key has no
- * text between the prefix and `#`.
+ * source or scope after the prefix.
  */
 export const resourceLockKey = (source: string, { scope, resource }: EventOrder): string =>
-  sequenceKey(`${LOCK_PREFIX}${scope === undefined ? source : `scope:${scope}`}`, resource);
+  sequenceKey(`${LOCK_PREFIX}${scope === undefined ? source : scopeOf(source, scope)}`, resource);
 
 /** A lock held by a claim; see `process/lock.ts`. */
 export interface Lock {

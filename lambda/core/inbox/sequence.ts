@@ -7,10 +7,12 @@
  * also uses the sequence of its rule's scope. Without a scope, an event whose handler calls `alsoOnce` uses a sequence
  * that all sources share; see `process/check-order.ts`.
  */
+
 import type { ChangeName } from './change-name.ts';
 import { inboxKey, sequenceKey, sourceOfMessage } from './inbox-key.ts';
 import type { EventOrder } from './order.ts';
 import { compareSequences } from './sequence-number.ts';
+import { forTenant, splitTenant } from './tenant-keys.ts';
 
 /** One sequence that an event takes part in. */
 export interface SequenceEntry {
@@ -45,6 +47,10 @@ export interface SequenceConflict extends SequenceEntry, StoredSequence {
   readonly last: StoredSequence;
 }
 
+/** The key prefix of a scope's sequences, as the events of a qualified source use it. */
+export const scopeOf = (source: string, scope: string): string =>
+  forTenant(`scope:${scope}`, splitTenant(source).tenant);
+
 /** The source's sequence, followed by the shared one if there is one. */
 export function sequencesOf(
   event: ChangeName,
@@ -53,7 +59,8 @@ export function sequencesOf(
 ): readonly [SequenceEntry] | readonly [SequenceEntry, SequenceEntry] {
   const own = { key: sequenceKey(event.source, resource), holder: event.eventId };
   // Source names have no colon. The holder includes the source, because event IDs are unique only within one.
-  if (scope !== undefined) return [own, { key: sequenceKey(`scope:${scope}`, resource), holder: event.key }];
+  if (scope !== undefined)
+    return [own, { key: sequenceKey(scopeOf(event.source, scope), resource), holder: event.key }];
   if (alsoOnce === undefined || skipsDefaultScope === true) return [own];
   return [own, { key: sequenceKey(alsoOnce.source, resource), holder: alsoOnce.eventId }];
 }

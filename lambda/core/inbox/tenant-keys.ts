@@ -38,3 +38,15 @@ export function tenantOfKey(key: string): string | undefined {
   const end = key.indexOf('#', start);
   return end < 0 ? undefined : splitTenant(key.slice(start, end)).tenant;
 }
+
+/** The `tenant` field of what user code receives. Without a tenant it is absent, not undefined. */
+export function tenantFieldOf(key: string): { readonly tenant?: string } {
+  const tenant = tenantOfKey(key);
+  return tenant === undefined ? {} : { tenant };
+}
+
+/** An event's ID for another service, which all tenants share: `<tenant>/<id>`, or the ID itself without a tenant. */
+export function externalIdOf(qualified: string, id: string): string {
+  const { tenant } = splitTenant(qualified);
+  return tenant === undefined ? id : `${tenant}${SEPARATOR}${id}`;
+}

@@ -2,12 +2,13 @@ import type { InboundEvent } from '../event.ts';
 import { summarise } from '../failure.ts';
 import type { RuleLimit } from '../handler/rate-limit.ts';
 import { sha256Hex } from '../inbox/inbox-key.ts';
+import { externalIdOf } from '../inbox/tenant-keys.ts';
 import type { Telemetry } from '../ports.ts';
 import { asOriginal } from '../repair.ts';
 
 /**
- * Returns a hash of the `key` of the event's rate limit, because the key itself is payload. Returns `undefined` for the
- * shared limit.
+ * Returns a hash of the `key` of the event's rate limit, because the key itself is payload. Equal keys of two tenants
+ * have different hashes. Returns `undefined` for the shared limit.
  *
  * @param onInvalid Called with the name of the error if `key` throws, or with the type of an unusable result.
  */
@@ -22,7 +23,8 @@ export function limitKeyOf(
     // The body type that the rule declares is trusted, as it is for the handler.
     const key: unknown = limit.key({ ...asOriginal(event), id, type: types[0], body: body as never });
     if (key === undefined || key === null || key === '') return undefined;
-    if (['string', 'number', 'bigint'].includes(typeof key)) return sha256Hex(String(key)).slice(0, 16);
+    if (['string', 'number', 'bigint'].includes(typeof key))
+      return sha256Hex(externalIdOf(event.source, String(key))).slice(0, 16);
     // An async function's rejection must not end the process.
     if (key instanceof Promise) key.catch(() => {});
     onInvalid(`it returned a value of type ${typeof key}`);

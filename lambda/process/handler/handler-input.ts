@@ -8,6 +8,7 @@ import type { Claim } from '../../core/inbox/claim.ts';
 import { readLockKey, resourceLockKey } from '../../core/inbox/lock.ts';
 import { type EventOrder, readOrder } from '../../core/inbox/order.ts';
 import { checksOrderAtCommit } from '../../core/inbox/store-capabilities.ts';
+import { tenantFieldOf, tenantOfKey } from '../../core/inbox/tenant-keys.ts';
 import { asOriginal } from '../../core/repair.ts';
 import { toIso } from '../../core/time.ts';
 import { textAt } from '../../providers/engine/read-location.ts';
@@ -33,8 +34,8 @@ export async function readInput<Body>(
     const order = orderRule && inRule(rule, event, () => readOrder(orderRule, event));
     const lockKey =
       order !== undefined && !checksOrderAtCommit(storeOf(rule.handle)?.name)
-        ? resourceLockKey(event.source, order)
-        : serialize && inRule(rule, event, () => readLockKey(serialize, event));
+        ? resourceLockKey(claim.event.source, order)
+        : serialize && inRule(rule, event, () => readLockKey(serialize, event, tenantOfKey(claim.event.key)));
     return { kind: 'input', event, order, lockKey };
   } catch (error) {
     return toFailure(error);
@@ -61,6 +62,8 @@ async function toWebhookEvent<Body>(
   requireVersion(rule, event.body);
   return {
     ...asOriginal(event),
+    // A message has its tenant in its ID, not in its source.
+    ...tenantFieldOf(event.key),
     id: event.eventId,
     type: event.types[0],
     // Copies, so that a handler's changes reach neither its next run nor the queues and the history.

@@ -2,6 +2,8 @@ import type { InboundEvent } from '../../core/event.ts';
 import { originalOf, summarise } from '../../core/failure.ts';
 import type { WebhookEvent } from '../../core/handler/handler.ts';
 import type { Hooks, Outcome } from '../../core/handler/hooks.ts';
+import { inboxKey } from '../../core/inbox/inbox-key.ts';
+import { tenantFieldOf, withoutTenant } from '../../core/inbox/tenant-keys.ts';
 import type { EventOutcome } from '../../core/outcome.ts';
 import type { Clock, Invocation, Telemetry } from '../../core/ports.ts';
 import { between, milliseconds, seconds } from '../../core/time.ts';
@@ -56,7 +58,8 @@ export async function reportOutcomes(
   if (onOutcome === undefined) return;
   const calls = outcomes.map(async ({ event: { source, eventId, types }, outcome }) => {
     try {
-      await onOutcome({ source, id: eventId, type: types[0] }, toPublic(outcome));
+      const tenant = tenantFieldOf(inboxKey(source, eventId));
+      await onOutcome({ source: withoutTenant(source), ...tenant, id: eventId, type: types[0] }, toPublic(outcome));
     } catch (error) {
       const { name: errorName, message: errorMessage } = summarise(error);
       deps.telemetry.warn('the onOutcome hook failed', { source, eventId, errorName, errorMessage });

@@ -20,6 +20,7 @@ import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import { RECORDING_A_STEP, type StepRecord } from '../../core/inbox/step-record.ts';
+import { externalIdOf } from '../../core/inbox/tenant-keys.ts';
 import type { Invocation, Telemetry } from '../../core/ports.ts';
 import { isRepairSource } from '../../core/repair.ts';
 import { rejectErrorResponse } from './error-response.ts';
@@ -153,5 +154,5 @@ const notStarted = (step: string, why: string): OncehookError =>
 function stepKey({ source, eventId, key }: ChangeName, name: string, form: 'hash' | 'event-id'): string {
   if (form !== 'event-id') return sha256Hex(JSON.stringify([source, eventId, name]));
   // A repair has its event's ID, which the remote service has already seen.
-  return isRepairSource(source) ? key : eventId;
+  return isRepairSource(source) ? key : externalIdOf(source, eventId);
 }

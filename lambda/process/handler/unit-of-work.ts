@@ -12,6 +12,7 @@ import type { EncodedWrite } from '../../core/inbox/commit-request.ts';
 import { OUTBOX_SOURCE, outboxId, sha256Hex } from '../../core/inbox/inbox-key.ts';
 import type { EventOrder } from '../../core/inbox/order.ts';
 import type { ReadGuard } from '../../core/inbox/read-guard.ts';
+import { tenantOfKey } from '../../core/inbox/tenant-keys.ts';
 import { nextMessageNumber } from '../../core/outbox/message-numbers.ts';
 import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../../core/outbox/outbox-row.ts';
 import type { Invocation } from '../../core/ports.ts';
@@ -139,7 +140,10 @@ export function createUnitOfWork(
         throw invalidWork(
           'work.alsoOnce is not available in a repair, which already runs once for each applied change',
         );
-      const named = claim.event.source === OUTBOX_SOURCE ? messageNamed(name) : changeNamed(name);
+      const named = (claim.event.source === OUTBOX_SOURCE ? messageNamed : changeNamed)(
+        name,
+        tenantOfKey(claim.event.key),
+      );
       if (alsoOnce?.key === named.key) return;
       if (alsoOnce !== undefined) throw invalidWork('work.alsoOnce: it was already called with a different name');
       checkFits('work.alsoOnce', { alsoOnce: named });
