@@ -169,6 +169,8 @@ export const LOG_FIELDS = {
   outcome: 'outcome',
   /** The source name. */
   source: 'source',
+  /** The tenant of the event or message, if its source has `findTenant`. */
+  tenant: 'tenant',
   /** The deduplication key. */
   eventId: 'eventId',
   /** The most specific event type. */

@@ -1,5 +1,7 @@
-import { type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../contract.ts';
+import { LOG_FIELDS, type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../contract.ts';
 import { escapeControls } from '../../core/encoding/escape-controls.ts';
+import { inboxKey } from '../../core/inbox/inbox-key.ts';
+import { tenantOfKey, withoutTenant } from '../../core/inbox/tenant-keys.ts';
 
 /** One value of one metric. */
 export interface MetricValue {
@@ -41,7 +43,7 @@ export function createLog(namespace: string): Log {
         message,
         timestamp: new Date().toISOString(),
         requestId,
-        ...fields,
+        ...withTenantField(fields),
         ...embed(namespace, measured),
       }),
     measure: (values) => print(embed(namespace, { source: undefined, values })),
@@ -51,9 +53,17 @@ export function createLog(namespace: string): Log {
   };
 }
 
+/** Moves the tenant out of a qualified source, or copies it from a message's ID, so that one query finds all its lines. */
+function withTenantField(fields: Fields): Fields {
+  const { source, eventId = '', messageId = '' } = fields;
+  const tenant = tenantOfKey(source === undefined ? `${messageId}` : inboxKey(`${source}`, `${eventId}`));
+  if (tenant === undefined) return fields;
+  return { ...fields, source: source && withoutTenant(`${source}`), [LOG_FIELDS.tenant]: tenant };
+}
+
 /**
- * Builds the embedded metric fields of a log line. Each metric is reported as a total, and most also by source. IDs are
- * never used as dimensions.
+ * Builds the embedded metric fields of a log line. Each metric is reported as a total, and most also by source. IDs and
+ * tenants are never used as dimensions.
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html
  */
@@ -84,7 +94,7 @@ function embed(namespace: string, { source, values }: Measured = { source: undef
           Metrics: listed.map((Name) => ({ Name })),
         })),
     },
-    [SOURCE_DIMENSION]: source,
+    [SOURCE_DIMENSION]: source && withoutTenant(source),
     ...members,
   };
 }
