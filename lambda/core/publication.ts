@@ -4,7 +4,9 @@
 export interface Publication {
   /** The deduplication key: 64 hexadecimal digits. */
   readonly key: string;
+  /** The source's name, without the tenant. */
   readonly source: string;
+  readonly tenant?: string | undefined;
   /** The event's type, or the message's topic. */
   readonly type: string;
   /** The provider's ID of the event. */

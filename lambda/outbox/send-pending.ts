@@ -18,7 +18,7 @@ import type { OutboxQueue } from '../adapters/sqs/outbox-queue.ts';
 import type { SendResult } from '../adapters/sqs/send-batch.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { numberOfMessage } from '../core/inbox/inbox-key.ts';
-import { MAX_SEND_ATTEMPTS, type PendingMessage } from '../core/outbox/outbox-row.ts';
+import { fifoGroupOf, MAX_SEND_ATTEMPTS, type PendingMessage } from '../core/outbox/outbox-row.ts';
 import type { Clock, OutboxTelemetry } from '../core/ports.ts';
 import { CONSUMED_TOPIC, isSyntheticMessage } from '../core/self-test.ts';
 import { between, type DurationMs, type EpochMs, hours, milliseconds, plus, seconds } from '../core/time.ts';
@@ -41,19 +41,22 @@ export async function* sendPending(
   until: EpochMs,
 ): AsyncGenerator<readonly PendingMessage[], void, undefined> {
   /** The FIFO groups that have a failed message, with the time of its retry. */
-  const held = new Map<string | undefined, EpochMs>();
+  const held = new Map<string, EpochMs>();
+  const heldUntil = (message: PendingMessage): EpochMs | undefined =>
+    message.group === undefined ? undefined : held.get(fifoGroupOf(message));
   for (const batch of deps.queue.toBatches(messages.toSorted(byCommit))) {
     if (deps.clock.now() > until) return;
-    const ready = batch.filter((message) => !held.has(message.group) && !isWithheld(message));
+    const ready = batch.filter((message) => heldUntil(message) === undefined && !isWithheld(message));
     const results = ready.length === 0 ? [] : await deps.queue.send(ready);
     await Promise.all(
       batch.map(async (message) => {
         if (isWithheld(message)) return deps.store.remove(message);
         const { group, attempts } = message;
-        const behind = held.get(group);
+        const behind = heldUntil(message);
         if (behind !== undefined) return deps.store.postpone(message, { state: 'retry', attempts, dueAt: behind });
         const dueAgain = await settle(deps, message, results[ready.indexOf(message)] ?? UNMENTIONED);
-        if (dueAgain !== undefined && group !== undefined && deps.queue.isFifo) held.set(group, dueAgain);
+        if (dueAgain !== undefined && group !== undefined && deps.queue.isFifo)
+          held.set(fifoGroupOf(message), dueAgain);
       }),
     );
     yield batch;

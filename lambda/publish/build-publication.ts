@@ -1,4 +1,5 @@
 /** Decides what is published for an event or an outbox message. */
+
 import { encodePayload } from '../core/encoding/json-payload.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { WebhookEvent } from '../core/handler/handler.ts';
@@ -6,6 +7,7 @@ import { Permanent } from '../core/handler/handler-errors.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { idempotencyKeyOf } from '../core/inbox/generation.ts';
 import { eventOfMessage, sha256Hex, sourceOfMessage } from '../core/inbox/inbox-key.ts';
+import { tenantOfKey, withoutTenant } from '../core/inbox/tenant-keys.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { Publication } from '../core/publication.ts';
 import { originalSource } from '../core/repair.ts';
@@ -29,7 +31,8 @@ export interface PublishOptions<Body = unknown> {
   readonly body?: ((event: WebhookEvent<Body>) => unknown) | undefined;
   /**
    * Returns the message group for FIFO queues. A value that SQS would reject, because it has over 128 characters, a space or a
-   * character outside ASCII, is replaced by its SHA-256. Other targets ignore this option.
+   * character outside ASCII, is replaced by its SHA-256. A tenant's group is always hashed, together with the tenant.
+   * Other targets ignore this option.
    *
    * @default an outbox message's group, or else the key
    */
@@ -59,6 +62,7 @@ export async function buildPublication(
   return {
     key,
     source: event.source,
+    tenant: tenantOfKey(claim.event.key),
     type: event.type,
     eventId: event.id,
     body:
@@ -71,7 +75,7 @@ export async function buildPublication(
 
 function emitterOf({ id }: MessageName): Pick<WebhookEvent, 'source' | 'id'> {
   const source = sourceOfMessage(id);
-  return { source: originalSource(source), id: eventOfMessage(id).slice(source.length + 1) };
+  return { source: withoutTenant(originalSource(source)), id: eventOfMessage(id).slice(source.length + 1) };
 }
 
 /** The provider's own text if it is the JSON of exactly `body`. Otherwise `body` is serialized. */

@@ -55,9 +55,10 @@ export function createBuses(client: Pick<EventBridgeClient, 'send'>, clock: Pick
   }
 
   async function send(arn: string, publication: Publication, abortSignal: AbortSignal): Promise<PublishResult> {
-    const { key, source: Source, type: DetailType, eventId, body } = publication;
+    const { key, source: Source, tenant, type: DetailType, eventId, body } = publication;
     const Detail = body.trimStart().startsWith('{') ? body : `{"body":${body}}`;
     const Resources = [`oncehook:${key}`, `oncehook:event:${eventId}`];
+    if (tenant !== undefined) Resources.push(`oncehook:tenant:${tenant}`);
     const bytes = [Source, DetailType, Detail, ...Resources].reduce((sum, text) => sum + Buffer.byteLength(text), 0);
     if (bytes > MAX_ENTRY_BYTES) return tooLarge(bytes, MAX_ENTRY_BYTES);
     if ([...DetailType].length > MAX_TYPE_CHARACTERS)

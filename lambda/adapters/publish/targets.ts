@@ -3,7 +3,7 @@ import { MAX_MESSAGE_BYTES } from '../../contract.ts';
 import { createCircuitBreaker } from '../../core/circuit-breaker.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Publication, PublishResult, Targets } from '../../core/publication.ts';
-import { fairGroupOf } from '../../core/queue/fair-group.ts';
+import { publishedGroupOf } from '../../core/queue/fifo-group.ts';
 import { between, seconds } from '../../core/time.ts';
 import type { TargetsConfig } from '../../environment.ts';
 import { toMessageBody } from '../sqs/message-body.ts';
@@ -69,14 +69,20 @@ const toAttribute = (text: string): string =>
 async function sendToQueue(
   sqs: Sqs,
   url: string,
-  { key, source, type, eventId, body, group }: Publication,
+  { key, source, tenant, type, eventId, body, group }: Publication,
   abortSignal: AbortSignal,
 ): Promise<PublishResult> {
   const message = {
     QueueUrl: url,
     MessageBody: toMessageBody(body),
-    MessageAttributes: textAttributes({ id: key, source, type: toAttribute(type), eventId: toAttribute(eventId) }),
-    ...(url.endsWith('.fifo') && { MessageDeduplicationId: key, MessageGroupId: fairGroupOf(group()) }),
+    MessageAttributes: textAttributes({
+      id: key,
+      source,
+      tenant,
+      type: toAttribute(type),
+      eventId: toAttribute(eventId),
+    }),
+    ...(url.endsWith('.fifo') && { MessageDeduplicationId: key, MessageGroupId: publishedGroupOf(group(), tenant) }),
   };
   const bytes = sizeOf(message);
   if (bytes > MAX_MESSAGE_BYTES) return tooLarge(bytes, MAX_MESSAGE_BYTES);

@@ -1,7 +1,9 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import { tenantOfKey } from '../../core/inbox/tenant-keys.ts';
 import type { OutboxMessage } from '../../core/outbox/outbox-row.ts';
 import { fairGroupOf } from '../../core/queue/fair-group.ts';
+import { hashedGroupOf } from '../../core/queue/fifo-group.ts';
 import { toMessageBody } from './message-body.ts';
 import { type BatchMessage, type SendResult, sendBatch, sizeOf, textAttributes, toBatches } from './send-batch.ts';
 
@@ -38,6 +40,9 @@ const toMessage = ({ id, topic, payload, group, target }: AddressedMessage, isFi
   // Target names contain no `#`.
   ...(isFifo && {
     MessageDeduplicationId: sha256Hex(`${target}#${id}`),
-    MessageGroupId: sha256Hex(group === undefined ? `${target}#id#${id}` : `${target}#group#${group}`),
+    MessageGroupId: hashedGroupOf(
+      group === undefined ? `${target}#id#${id}` : `${target}#group#${group}`,
+      tenantOfKey(id),
+    ),
   }),
 });

@@ -1,5 +1,6 @@
 import { MAX_MESSAGE_BYTES } from '../../contract.ts';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import { objectPrefixOf } from '../../core/inbox/tenant-keys.ts';
 import type { BodyStore } from '../../core/ports.ts';
 import { asReceived, type Envelope, isStored, type StoredBody } from '../../core/queue/envelope.ts';
 import { encodeEnvelope } from '../../core/queue/envelope-codec.ts';
@@ -34,7 +35,7 @@ export function createEventMessages(bodies: Pick<BodyStore, 'put'> | undefined) 
   function store(source: string, bytes: Uint8Array, into: Pick<BodyStore, 'put'>): Promise<StoredBody> {
     const known = puts.get(bytes);
     if (known !== undefined) return known;
-    const put = into.put(`${source}/${sha256Hex(bytes)}`, bytes);
+    const put = into.put(`${objectPrefixOf(source)}/${sha256Hex(bytes)}`, bytes);
     puts.set(bytes, put);
     put.catch(() => puts.delete(bytes));
     return put;

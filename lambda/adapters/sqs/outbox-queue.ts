@@ -1,6 +1,7 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
-import type { PendingMessage } from '../../core/outbox/outbox-row.ts';
+import { tenantOfKey } from '../../core/inbox/tenant-keys.ts';
+import { fifoGroupOf, type PendingMessage } from '../../core/outbox/outbox-row.ts';
 import { fairGroupOf } from '../../core/queue/fair-group.ts';
 import { toIso } from '../../core/time.ts';
 import { toMessageBody } from './message-body.ts';
@@ -38,8 +39,8 @@ const toMessage = ({ id, topic, payload, createdAt, group }: PendingMessage, isF
   MessageBody: toMessageBody(payload),
   // `createdAt` is the commit time, so it is the same every time the message is sent. Consumers use it to determine the
   // message's age.
-  MessageAttributes: textAttributes({ id, topic, createdAt: toIso(createdAt), group }),
+  MessageAttributes: textAttributes({ id, topic, createdAt: toIso(createdAt), group, tenant: tenantOfKey(id) }),
   MessageGroupId: fairGroupOf(topic),
   // The values are hashed, because SQS limits these IDs to 128 characters from a restricted set.
-  ...(isFifo && { MessageDeduplicationId: sha256Hex(id), MessageGroupId: sha256Hex(group ?? id) }),
+  ...(isFifo && { MessageDeduplicationId: sha256Hex(id), MessageGroupId: fifoGroupOf({ id, group }) }),
 });

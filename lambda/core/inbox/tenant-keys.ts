@@ -50,3 +50,9 @@ export function externalIdOf(qualified: string, id: string): string {
   const { tenant } = splitTenant(qualified);
   return tenant === undefined ? id : `${tenant}${SEPARATOR}${id}`;
 }
+
+/** The prefix of a source's S3 keys. A tenant can be named `..`, so its ID is never a whole path segment. */
+export function objectPrefixOf(qualified: string): string {
+  const { source, tenant } = splitTenant(qualified);
+  return tenant === undefined ? source : `${source}/tenant-${tenant}`;
+}

@@ -1,8 +1,11 @@
 /** Outbox messages, and the codec for their rows. A row exists until its message has been sent to the queue. */
+
 import { sizeOfItem } from '../encoding/attribute-size.ts';
 import { decodeItem, encodeItem, type Item } from '../encoding/attribute-value.ts';
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { isOncehookError, OncehookError } from '../errors.ts';
+import { tenantOfKey } from '../inbox/tenant-keys.ts';
+import { hashedGroupOf } from '../queue/fifo-group.ts';
 import { type EpochMs, epochMs } from '../time.ts';
 
 /** A message that a handler emitted, which the commit writes to the outbox. */
@@ -17,6 +20,10 @@ export interface OutboxMessage {
 
 /** The fields that identify an outbox message. */
 export type MessageName = Omit<OutboxMessage, 'payload'>;
+
+/** A message's group in a FIFO outbox queue. A message without `group` is alone in it. */
+export const fifoGroupOf = ({ id, group }: Pick<MessageName, 'id' | 'group'>): string =>
+  hashedGroupOf(group ?? id, tenantOfKey(id));
 
 /** A message in the outbox table that has not been sent yet. */
 export interface PendingMessage extends OutboxMessage {

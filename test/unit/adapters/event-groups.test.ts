@@ -39,3 +39,17 @@ it.each([
     expect(groups.at(-1)).toBe(group);
   },
 );
+
+it("gives only a busy tenant of findTenant a group of its own, and counts it among its source's events", async () => {
+  const many = Array.from({ length: 400 }, (_, n): Sender => [`shop/t${n % 20}`, undefined]);
+
+  const groups = await groupsOf([...many, ...times(10, 'shop/big', undefined), ['shop/small', undefined]]);
+
+  expect([...new Set(groups.slice(0, -2)), ...groups.slice(-2)]).toEqual(['shop', 'shop/big', 'shop']);
+});
+
+it('hashes the group of a busy tenant if SQS would reject it as too long', async () => {
+  const groups = await groupsOf(times(10, `${'s'.repeat(40)}/${'t'.repeat(100)}`, undefined));
+
+  expect(groups.at(-1)).toMatch(/^[0-9a-f]{64}$/);
+});

@@ -224,6 +224,17 @@ describe('outbox messages', () => {
     expect(taken().slice(2)).toEqual(versions(12).map(({ id }) => id));
   });
 
+  it("in a tenant's FIFO group wait only for that tenant's earlier message", async () => {
+    const ids = ['s/acme#a#1', 's/acme#b#1', 's/bolt#a#1', 'plain#a#1'];
+    const messages = ids.map((id, n) => aMessage({ id, group, createdAt: plus(T0, n) }));
+    const { deps, controls, taken } = await make(messages, true);
+    refuseFirst(controls, 'InternalError');
+
+    await dispatchBatch(deps, records(messages), invocation);
+
+    expect(taken()).toEqual(['s/bolt#a#1', 'plain#a#1']);
+  });
+
   it('in one FIFO group do not wait for an earlier message that is stuck', async () => {
     const [first, second] = [aMessage({ id: 's#a#1', group }), aMessage({ id: 's#a#2', group })];
     const { deps, controls, taken } = await make([first, second], true);
