@@ -143,7 +143,7 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
 }
 
 /** The event fields available to a source's `id` and `tags` functions. */
-export type IdentifiableEvent = Pick<WebhookEvent, 'source' | 'id' | 'type' | 'body' | 'headers'>;
+export type IdentifiableEvent = Pick<WebhookEvent, 'source' | 'tenant' | 'id' | 'type' | 'body' | 'headers'>;
 
 /** A validated source with defaults applied. {@link SourceDefinition} describes the options. */
 export interface Source {

@@ -1,10 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import { createFieldReader, type Fields } from '../core/encoding/fields.ts';
 import { decodeTextFile, describeJsonError } from '../core/encoding/text-file.ts';
+import { forTenant, isTenantName, splitTenant } from '../core/inbox/tenant-keys.ts';
 import { UserError } from '../core/user-error.ts';
 
 /** An event exported by `oncehook events export`. It has no signature, so the sender signs it again. */
 export interface EventFixture {
+  /** The qualified source. The file has `source` and `tenant` separately. */
   readonly source: string;
   readonly eventId: string;
   readonly type: string;
@@ -28,10 +30,10 @@ const invalid = (what: string): UserError =>
 const { text, count, optional } = createFieldReader(invalid);
 
 /** The body is a string, not nested JSON, which preserves its exact bytes and its large integers. */
-export function encodeFixture({ body, ...fields }: EventFixture): string {
+export function encodeFixture({ source, body, ...fields }: EventFixture): string {
   const bytes = Buffer.from(body);
   const encoded = isUtf8(bytes) ? { body: bytes.toString() } : { bodyBase64: bytes.toString('base64') };
-  return `${JSON.stringify({ oncehookFixture: VERSION, ...fields, ...encoded }, undefined, 2)}\n`;
+  return `${JSON.stringify({ oncehookFixture: VERSION, ...splitTenant(source), ...fields, ...encoded }, undefined, 2)}\n`;
 }
 
 /**
@@ -46,8 +48,10 @@ export function readFixture(input: unknown): EventFixture | undefined {
   if (fields['oncehookFixture'] !== VERSION) throw invalid('an unsupported version');
   const { headers } = fields;
   if (!isObject(headers)) throw invalid('no headers');
+  const tenant = optional(fields, 'tenant', text);
+  if (tenant !== undefined && !isTenantName(tenant)) throw invalid('an invalid tenant');
   return {
-    source: text(fields, 'source'),
+    source: forTenant(text(fields, 'source'), tenant),
     eventId: text(fields, 'eventId'),
     type: text(fields, 'type'),
     receivedAt: text(fields, 'receivedAt'),

@@ -1,6 +1,7 @@
 import type { Source } from '../authoring/source.ts';
 import { HISTORY } from '../contract.ts';
 import type { InboundEvent } from '../core/event.ts';
+import { splitTenant } from '../core/inbox/tenant-keys.ts';
 import { summarise } from '../core/outcome.ts';
 import type { Telemetry } from '../core/ports.ts';
 import { valueAt } from '../providers/engine/read-location.ts';
@@ -16,7 +17,7 @@ export function tagsOf(source: Source, event: InboundEvent, telemetry: Pick<Tele
     telemetry.warn('history tags were dropped', { source: source.name, eventId, reason });
   if (source.tags === undefined) return usable(defaultTags(source, event));
   try {
-    const given: unknown = source.tags({ source: source.name, id: eventId, type: types[0], body, headers });
+    const given: unknown = source.tags({ ...splitTenant(source.name), id: eventId, type: types[0], body, headers });
     if (!Array.isArray(given)) {
       // An async function's rejection would otherwise end the process.
       Promise.resolve(given).catch(() => {});

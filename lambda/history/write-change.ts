@@ -14,6 +14,7 @@ import {
 } from '../core/history/history-record.ts';
 import { EMPTY_ALL_SLOTS, type SlotWrites, slotWrites } from '../core/history/route-response.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { objectPrefixOf } from '../core/inbox/tenant-keys.ts';
 import type { BodyStore } from '../core/ports.ts';
 import { asReceived, type Envelope, isStored, unpackBody } from '../core/queue/envelope.ts';
 import { days, plus } from '../core/time.ts';
@@ -153,7 +154,7 @@ async function storeBody(deps: WriteChangeDeps, envelope: Envelope): Promise<Sto
 
   // A single event never shares its body with an identical one, so that each can be erased separately.
   const name = itemIndex === undefined ? sha256Hex(`${hash}${envelope.eventId}`) : hash;
-  const bodyId = `${source}/${receivedAt}-${name}`;
+  const bodyId = `${objectPrefixOf(source)}/${receivedAt}-${name}`;
   const checkAt = plus(deps.clock.now(), days(deps.days === 'forever' ? 365 : deps.days + 1));
   const isPut = await deps.historyBodies.put(bodyId, gzipped, isLarge ? deps.bucket : undefined, checkAt);
   return isPut ? { bodyHash, bodyId, gzipped: undefined } : undefined;

@@ -2,6 +2,7 @@ import type { SQSClient } from '@aws-sdk/client-sqs';
 import { OncehookError } from '../../core/errors.ts';
 import type { HistoryChange } from '../../core/history/history-change.ts';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import { objectPrefixOf } from '../../core/inbox/tenant-keys.ts';
 import type { BodyStore } from '../../core/ports.ts';
 import { type Envelope, type EnvelopeBody, isStored, type StoredBody } from '../../core/queue/envelope.ts';
 import { decodeEnvelope } from '../../core/queue/envelope-codec.ts';
@@ -38,7 +39,7 @@ export function createHistoryQueue(
   async function bodyOf({ source, body }: Envelope): Promise<Message['body']> {
     if (isStored(body)) return { bucket: body.bucket, key: body.key };
     if (body.bytes.length <= MAX_BODY_BYTES) return Buffer.from(body.bytes).toString('base64');
-    return bodies.put(`${source}/${sha256Hex(body.bytes)}`, body.bytes);
+    return bodies.put(`${objectPrefixOf(source)}/${sha256Hex(body.bytes)}`, body.bytes);
   }
 
   async function send(body: Message['body'], changes: Message['changes']): Promise<void> {
