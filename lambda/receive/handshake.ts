@@ -11,7 +11,6 @@
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
-import type { SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundRequest } from '../core/event.ts';
@@ -57,14 +56,13 @@ export const hasSignedHandshake = (source: Source): boolean =>
   (source.provider.handshake ?? []).some((one) => 'mark' in one);
 
 export interface HandshakeDeps {
-  readonly secrets: SigningSecrets;
   readonly documents: ProviderDocuments;
 }
 
 /**
  * Responds to a verified handshake.
  *
- * @param secretIndex The index of the secret that verified the delivery.
+ * @param secret The secret that verified the delivery.
  * @returns `undefined` if the delivery is not a handshake.
  */
 export async function respondToSigned(
@@ -72,7 +70,7 @@ export async function respondToSigned(
   source: Source,
   request: InboundRequest,
   body: unknown,
-  secretIndex: number,
+  secret: string | undefined,
 ): Promise<HandshakeOutcome | undefined> {
   const handshake = (source.provider.handshake ?? []).find(
     (one): one is Signed => 'mark' in one && isMarked(one.mark, request, body),
@@ -82,7 +80,6 @@ export async function respondToSigned(
     case 'echo-field':
       return withChallenge(body, handshake.field, echo);
     case 'prove-secret': {
-      const secret = await secretAt(deps, source, secretIndex);
       const key = secret === undefined ? undefined : decodeSecret(source.provider.scheme.secret, secret);
       if (key === undefined)
         return rejected({ kind: 'no-secret', reason: `${source.name} has no usable secret for the URL check` });
@@ -100,7 +97,7 @@ export async function respondToSigned(
         ? { kind: 'handshake', status: handshake.status, contentType: 'text/plain; charset=utf-8', body: '' }
         : json(handshake.status, handshake.json);
     case 'confirm':
-      return confirm(deps, source, handshake, body, secretIndex);
+      return confirm(deps, handshake, body, secret);
     default:
       return assertNever(handshake);
   }
@@ -108,12 +105,10 @@ export async function respondToSigned(
 
 async function confirm(
   deps: HandshakeDeps,
-  source: Source,
   handshake: Extract<Handshake, { kind: 'confirm' }>,
   body: unknown,
-  secretIndex: number,
+  secret: string | undefined,
 ): Promise<HandshakeOutcome> {
-  const secret = await secretAt(deps, source, secretIndex);
   const request = secret === undefined ? undefined : handshake.request(body, secret);
   if (request === undefined)
     return rejected({ kind: 'malformed', reason: 'the subscription confirmation has no valid token' });
@@ -128,11 +123,6 @@ async function confirm(
     default:
       return assertNever(result);
   }
-}
-
-async function secretAt({ secrets }: HandshakeDeps, source: Source, index: number): Promise<string | undefined> {
-  const result = await secrets.secretsOf(source.name, 'start');
-  return result.kind === 'found' ? result.secrets[index] : undefined;
 }
 
 function withChallenge(

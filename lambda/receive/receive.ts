@@ -18,9 +18,9 @@ import { inflate, isKnownEncoding } from './inflate.ts';
 import { encodePayload, readBody } from './parse-body.ts';
 import { respondToProbe } from './probe.ts';
 import { type ReceiveEventsDeps, type RecordOutcomes, receiveEvents, type TimedOutcome } from './receive-events.ts';
-import { verify } from './verify.ts';
+import { type VerifyDeps, verify } from './verify.ts';
 
-export interface ReceiveDeps extends ReceiveEventsDeps, HandshakeDeps {
+export interface ReceiveDeps extends ReceiveEventsDeps, HandshakeDeps, VerifyDeps {
   readonly sources: Sources;
   /** The size limit for a body. It applies after base64 decoding, and again after decompression. */
   readonly maxBodyBytes: number;
@@ -65,7 +65,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
 
     if (hasSignedHandshake(source)) {
       const body = verified.payload ?? readBody(source.provider, inflated.bytes)?.value;
-      const handshake = await respondToSigned(deps, source, request, body, verified.secretIndex);
+      const handshake = await respondToSigned(deps, source, request, body, verified.secret);
       if (handshake !== undefined) return handshake.kind === 'rejected' ? reject(handshake.rejection) : handshake;
     }
 

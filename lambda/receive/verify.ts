@@ -18,7 +18,8 @@ import type { CodeVerdict } from './verify-async.ts';
 import { verifyByCode } from './verify-by-code.ts';
 
 export type Verified =
-  | Extract<Verification, { readonly kind: 'verified' }>
+  /** `secret` is the one that matched. */
+  | (Extract<Verification, { readonly kind: 'verified' }> & { readonly secret: string | undefined })
   /** The body is too large for a scheme that must parse it before verifying it. */
   | { readonly kind: 'too-large' }
   | { readonly kind: 'unauthenticated'; readonly reason: RejectionReason }
@@ -46,35 +47,29 @@ export async function verify(
   }
   if (signedBytes.byteLength > MAX_UNVERIFIED_BYTES && opensBody(scheme)) return { kind: 'too-large' };
 
-  const check = async (secrets: readonly string[]): Promise<Verified> => {
-    if (scheme.kind === 'code') {
-      return toVerified(
-        source,
-        await verifyByCode(documents, source, scheme, request, signedBytes, secrets, invocation),
-      );
-    }
-    return toVerified(
-      source,
-      verifySignature(
-        scheme,
-        { headers: request.headers, body: signedBytes, method: request.method, url: signedUrl(source, request) },
-        secrets,
-        request.receivedAt,
-        source.toleranceSeconds,
-      ),
-    );
+  const check = async (found: SecretResult): Promise<Verified> => {
+    if (found.kind === 'none') return { kind: 'no-secret', reason: found.reason };
+    const verdict =
+      scheme.kind === 'code'
+        ? await verifyByCode(documents, source, scheme, request, signedBytes, found.secrets, invocation)
+        : verifySignature(
+            scheme,
+            { headers: request.headers, body: signedBytes, method: request.method, url: signedUrl(source, request) },
+            found.secrets,
+            request.receivedAt,
+            source.toleranceSeconds,
+          );
+    return toVerified(source, verdict, found.secrets);
   };
 
   const cached = await secretSource.secretsOf(source.name, 'start');
-  const first: Verified =
-    cached.kind === 'found' ? await check(cached.secrets) : { kind: 'no-secret', reason: cached.reason };
+  const first = await check(cached);
   // A user's verifier may have thrown because of a secret that has since been corrected.
   const hasThrown = first.kind === 'key-unavailable' && 'verifyAsync' in scheme && invocation?.signal.aborted !== true;
   if (!hasThrown && !mayPassWithOtherSecrets(first)) return first;
 
   const fresh = await secretSource.secretsOf(source.name, 'mismatch');
-  if (fresh.kind === 'none') return { kind: 'no-secret', reason: fresh.reason };
-  return isSame(cached, fresh) ? first : await check(fresh.secrets);
+  return isSame(cached, fresh) ? first : await check(fresh);
 }
 
 /** Whether the scheme parses the body before it is verified. */
@@ -84,7 +79,8 @@ function opensBody(scheme: AnyPreset['scheme']): boolean {
 }
 
 // A secret that cannot be decoded is a configuration error, so the sender gets 503 instead of 401.
-function toVerified(source: Source, verification: CodeVerdict): Verified {
+function toVerified(source: Source, verification: CodeVerdict, secrets: readonly string[]): Verified {
+  if (verification.kind === 'verified') return { ...verification, secret: secrets[verification.secretIndex] };
   if (verification.kind !== 'rejected') return verification;
   return verification.reason === 'no_usable_secret'
     ? { kind: 'no-secret', reason: `no secret of ${source.name} can be decoded` }
