@@ -31,3 +31,7 @@ export type FindTenant = (
   name: string,
   lookup: TenantLookup,
 ) => Tenant | undefined | null | PromiseLike<Tenant | undefined | null>;
+
+/** Adds a tenant's name to a source's `publicUrl`, before any query. The result is the URL that the provider signs. */
+export const urlOfTenant = (publicUrl: string, name: string): string =>
+  publicUrl.replace(/\/?(?=\?|$)/, () => `/${name}`);

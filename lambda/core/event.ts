@@ -4,8 +4,10 @@ import type { EpochMs } from './time.ts';
 export interface InboundRequest {
   /** The HTTP method, in uppercase. */
   readonly method: string;
-  /** The last path segment, which may not be the name of a configured source. */
+  /** The last path segment, or the one before a tenant's name. It may not be the name of a configured source. */
   readonly source: string;
+  /** The name in a tenant's URL. It is unverified, and is not the tenant's ID. */
+  readonly tenantName?: string;
   /** The client's IP address, according to API Gateway. */
   readonly sender: string;
   /** The raw query string, neither decoded nor sorted. */

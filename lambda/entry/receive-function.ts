@@ -16,6 +16,7 @@ import { readRequest } from '../receive/request.ts';
 import { type HttpResponse, notARequest, respond } from '../receive/respond.ts';
 import { createApply } from './apply.ts';
 import { createHistory } from './history.ts';
+import { connectTenants } from './tenants.ts';
 
 export interface ReceiveFunction extends Serve<HttpResponse> {
   /**
@@ -45,6 +46,7 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
   const retries = createSendRetries(parts);
   const send = (command: GetSecretValueCommand) => withTimeout(parts.secretsManager.send(command), SECRET_TIMEOUT);
   const secrets = createSigningSecrets({ send }, config.signingSecretId, clock);
+  const documents = createProviderDocuments(parts.exchange, createDocumentCache(config.bodiesBucket, bodies), clock);
   const history = createHistory(config, parts, 'receive');
   const apply = createApply(config, parts);
   const receive = createReceive({
@@ -57,7 +59,8 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     events: createEventsQueue(retries.sqs, config.eventsQueueUrl, retries.bodies(bodies)),
     deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl, retries.bodies(bodies)),
     secrets,
-    documents: createProviderDocuments(parts.exchange, createDocumentCache(config.bodiesBucket, bodies), clock),
+    documents,
+    verifyTenant: connectTenants(parts, documents),
     processEvent: history?.wrap(apply) ?? apply,
     recordOutcomes: history?.recordOutcomes,
   });
@@ -73,8 +76,13 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
       const all = [...sources.values()];
       const warmUpRead = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });
       const warmUp = Promise.allSettled([
-        ...all.slice(0, 1).map(({ name }) => secrets.secretsOf(name, 'start')),
-        ...(all.some(({ process }) => process === 'inline') ? [dynamodb.send(warmUpRead)] : []),
+        ...all
+          .filter(({ findTenant }) => findTenant === undefined)
+          .slice(0, 1)
+          .map(({ name }) => secrets.secretsOf(name, 'start')),
+        ...(all.some(({ process, findTenant }) => process === 'inline' || findTenant !== undefined)
+          ? [dynamodb.send(warmUpRead)]
+          : []),
       ]);
       await withTimeout(warmUp, WARM_UP_TIMEOUT).catch(() => telemetry.warn('warm-up timed out', {}));
     },

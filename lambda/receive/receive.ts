@@ -3,10 +3,11 @@
  * commit) or queues it. Nothing is written until the signature over the raw bytes has been verified.
  */
 
-import type { Sources } from '../authoring/define-sources.ts';
+import type { Source, Sources } from '../authoring/define-sources.ts';
 import { DOCTOR_HEADER } from '../contract.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import { hashQuery } from '../core/forward/query-hash.ts';
+import { forTenant } from '../core/inbox/tenant-keys.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
@@ -19,9 +20,11 @@ import { encodePayload, readBody } from './parse-body.ts';
 import { respondToProbe } from './probe.ts';
 import { type ReceiveEventsDeps, type RecordOutcomes, receiveEvents, type TimedOutcome } from './receive-events.ts';
 import { type VerifyDeps, verify } from './verify.ts';
+import type { VerifyTenant } from './verify-tenant.ts';
 
 export interface ReceiveDeps extends ReceiveEventsDeps, HandshakeDeps, VerifyDeps {
   readonly sources: Sources;
+  readonly verifyTenant: VerifyTenant;
   /** The size limit for a body. It applies after base64 decoding, and again after decompression. */
   readonly maxBodyBytes: number;
   readonly recordOutcomes?: RecordOutcomes | undefined;
@@ -31,9 +34,14 @@ export type Receive = (request: InboundRequest, invocation: Invocation) => Promi
 
 export function createReceive(deps: ReceiveDeps): Receive {
   return async (request, invocation) => {
-    const source = deps.sources.get(request.source);
+    // From verification on, a tenant's request has the qualified source.
+    let source = sourceOf(deps.sources, request);
     const reject = (rejection: Rejection): DeliveryOutcome => {
-      deps.telemetry.deliveryRejected(request, rejection, source !== undefined);
+      deps.telemetry.deliveryRejected(
+        { ...request, source: source?.name ?? request.source },
+        rejection,
+        source !== undefined,
+      );
       return { kind: 'rejected', rejection, isEmpty: source?.provider.emptyAnswers ?? false };
     };
 
@@ -52,7 +60,12 @@ export function createReceive(deps: ReceiveDeps): Receive {
         : undefined;
     if (inflatedFirst !== undefined && inflatedFirst.kind !== 'inflated') return reject(inflatedFirst);
 
-    const verified = await verify(deps, source, request, inflatedFirst?.bytes ?? request.body, invocation);
+    const signedBytes = inflatedFirst?.bytes ?? request.body;
+    const { verified, tenant } =
+      source.findTenant === undefined
+        ? { verified: await verify(deps, source, request, signedBytes, invocation) }
+        : await deps.verifyTenant(source, request, signedBytes, invocation);
+    if (tenant !== undefined) source = { ...source, name: forTenant(source.name, tenant) };
     if (verified.kind !== 'verified') return reject(verified);
 
     const inflated = inflatedFirst ?? (await inflate(request.body, encoding, deps.maxBodyBytes));
@@ -106,6 +119,12 @@ export function createReceive(deps: ReceiveDeps): Receive {
         .map(({ event, outcome }) => ({ eventId: event.eventId, outcome })),
     };
   };
+}
+
+/** The URL must have a tenant's name if the source has tenants, and otherwise must not. */
+function sourceOf(sources: Sources, { source: name, tenantName }: InboundRequest): Source | undefined {
+  const source = sources.get(name);
+  return (source?.findTenant === undefined) === (tenantName === undefined) ? source : undefined;
 }
 
 /** An event's position in the response. The result for a batch's unusable entries comes last. */

@@ -15,7 +15,7 @@ export function readRequest(event: unknown, receivedAt: EpochMs): InboundRequest
   const http = isRecord(context['http']) ? context['http'] : {};
   return {
     method: text(http['method']).toUpperCase(),
-    source: sourceOf(event),
+    ...addressOf(event),
     sender: text(http['sourceIp']),
     query: text(event['rawQueryString']),
     headers: lowerCase(isRecord(event['headers']) ? event['headers'] : {}),
@@ -30,12 +30,21 @@ function bodyBytes(event: Readonly<Record<string, unknown>>): Uint8Array {
   return event['isBase64Encoded'] === true ? Buffer.from(body, 'base64') : Buffer.from(body, 'utf8');
 }
 
-// The source name is the last path segment, regardless of any stage or `path` prefix before it.
-function sourceOf(event: Readonly<Record<string, unknown>>): string {
-  const parameters = isRecord(event['pathParameters']) ? event['pathParameters'] : {};
-  if (typeof parameters['source'] === 'string') return parameters['source'];
-  return /\/([^/]+)$/.exec(text(event['rawPath']))?.[1] ?? '';
+// The path ends in the source's name, or in that and a tenant's name, regardless of any stage or `path` prefix. API
+// Gateway has already decoded the tenant's name, so it may contain anything, and the route is preferred to the path.
+function addressOf(event: Readonly<Record<string, unknown>>): Pick<InboundRequest, 'source' | 'tenantName'> {
+  const { source, tenant } = isRecord(event['pathParameters']) ? event['pathParameters'] : {};
+  const path = text(event['rawPath']);
+  const sourceIn = (prefix: string) => (typeof source === 'string' ? source : (/\/([^/]+)$/.exec(prefix)?.[1] ?? ''));
+  if (typeof tenant === 'string') {
+    const prefix = before(text(event['routeKey']), '/{tenant}') ?? before(path, `/${tenant}`);
+    if (prefix !== undefined) return { source: sourceIn(prefix), tenantName: tenant };
+  }
+  return { source: sourceIn(path) };
 }
+
+const before = (path: string, end: string): string | undefined =>
+  path.endsWith(end) ? path.slice(0, -end.length) : undefined;
 
 // Header names that differ only in case are one repeated header. The values are joined with a comma, as API Gateway
 // does, so that a repeated signature header is detected.

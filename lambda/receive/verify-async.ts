@@ -25,9 +25,13 @@ export async function runAsyncVerifier(
       ? verdict
       : unavailable("returned neither kind: 'verified' nor kind: 'rejected'");
   } catch (error) {
-    // The error's message is omitted, because libraries put tokens and payloads in it.
-    const code = valueAt(error, ['code']);
-    const suffix = typeof code === 'string' && /^E[A-Z\d_]{2,60}$/.test(code) ? ` ${code}` : '';
-    return unavailable(`threw ${summarise(error).name}${suffix}`);
+    return unavailable(`threw ${nameOfThrown(error)}`);
   }
+}
+
+/** An error's name and code. Its message is omitted, because libraries put tokens and payloads in it. */
+export function nameOfThrown(error: unknown): string {
+  const code = valueAt(error, ['code']);
+  const suffix = typeof code === 'string' && /^E[A-Z\d_]{2,60}$/.test(code) ? ` ${code}` : '';
+  return `${summarise(error).name}${suffix}`;
 }

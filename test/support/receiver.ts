@@ -3,7 +3,9 @@ import { toOutgoing } from '../../cli/dlq/redrive.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
 import type { Exchange } from '../../lambda/adapters/provider-keys/https-request.ts';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
+import { urlOfTenant } from '../../lambda/authoring/find-tenant.ts';
 import { HISTORY } from '../../lambda/contract.ts';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { EventOutcome, Rejection } from '../../lambda/core/outcome.ts';
 import type { EndedEvent, Telemetry } from '../../lambda/core/ports.ts';
 import type { QueuedEnvelope } from '../../lambda/core/queue/envelope.ts';
@@ -177,14 +179,15 @@ export async function createReceiver(
     makeReady: receive.makeReady,
     send: (source, delivery) => receive(toApiEvent(source, delivery), living(10_000)),
     sendSigned(source, { id = 'msg_1', secret, ...delivery }) {
-      const named = sources.get(source);
+      const { source: name, tenant } = splitTenant(source);
+      const named = sources.get(name);
       if (named === undefined) throw new Error(`no source ${source}`);
       const { signer, publicUrl } = requireSignable(named);
       const { headers } = signer.sign(secret ?? secrets[source]?.[0] ?? '', {
         id,
         timestamp: Math.floor(clock.now() / 1000) as never,
         body: typeof delivery.body === 'string' ? Buffer.from(delivery.body) : delivery.body,
-        url: publicUrl,
+        url: publicUrl === undefined || tenant === undefined ? publicUrl : urlOfTenant(publicUrl, tenant),
       });
       return receiver.send(source, { ...delivery, headers: { ...headers, ...delivery.headers } });
     },

@@ -9,8 +9,12 @@ import { fromWire } from './wire-item.ts';
 
 /** Reads the user's tables. Both methods throw OncehookError, with `INVALID_WORK` for an invalid request. */
 export interface TableReader {
-  /** A strongly consistent read of the key and the listed attributes. */
-  get(target: ReadTarget): Promise<Item | undefined>;
+  /**
+   * A strongly consistent read of the key and the listed attributes, or of the whole item if there is no list.
+   *
+   * @param caller The user's name for the call, for error messages.
+   */
+  get(target: Omit<ReadTarget, 'attributes'> & Partial<ReadTarget>, caller?: string): Promise<Item | undefined>;
   query(input: QueryInput): Promise<QueryOutput>;
 }
 
@@ -19,9 +23,9 @@ export interface TableReader {
  * reads need the values in wire form, and the document client would slow every cold start.
  */
 export const createTableReader = (client: Pick<DynamoDBClient, 'send'>): TableReader => ({
-  async get({ table, key, attributes }) {
+  async get({ table, key, attributes }, caller = 'work.get') {
     // The key attributes are always read, so that an existing item is never returned empty.
-    const projected = [...new Set([...Object.keys(key), ...attributes])];
+    const projected = [...new Set([...Object.keys(key), ...(attributes ?? [])])];
     const names = Object.fromEntries(projected.map((name, n) => [`#a${n}`, name]));
     try {
       const { Item: item } = await client.send(
@@ -29,13 +33,12 @@ export const createTableReader = (client: Pick<DynamoDBClient, 'send'>): TableRe
           TableName: table,
           Key: key,
           ConsistentRead: true,
-          ProjectionExpression: Object.keys(names).join(', '),
-          ExpressionAttributeNames: names,
+          ...(attributes && { ProjectionExpression: Object.keys(names).join(', '), ExpressionAttributeNames: names }),
         }),
       );
       return item === undefined ? undefined : fromWire(item);
     } catch (error) {
-      throw translate(error, `work.get on ${table}`);
+      throw translate(error, `${caller} on ${table}`);
     }
   },
   async query({ ExpressionAttributeValues: values, ExclusiveStartKey: start, ...input }) {

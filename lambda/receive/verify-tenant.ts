@@ -1,0 +1,67 @@
+/** Verifies a request to a tenant's URL, with the secrets that the source's `findTenant` returns. */
+import type { SecretResult } from '../adapters/secrets/signing-secrets.ts';
+import { urlOfTenant } from '../authoring/find-tenant.ts';
+import type { Source } from '../authoring/source.ts';
+import type { InboundRequest } from '../core/event.ts';
+import type { Rejection } from '../core/outcome.ts';
+import type { Clock, Invocation } from '../core/ports.ts';
+import type { LookUpTenant, TenantResult } from './look-up-tenant.ts';
+import { createTenantCache, type TenantCache } from './tenant-cache.ts';
+import { type Verified, type VerifyDeps, verify } from './verify.ts';
+
+export interface TenantVerdict {
+  readonly verified: Extract<Verified, { readonly kind: 'verified' }> | Rejection;
+  /** The tenant's ID. It is always present if the request was verified. */
+  readonly tenant?: string;
+}
+
+export type VerifyTenant = (
+  source: Source,
+  request: InboundRequest,
+  signedBytes: Uint8Array,
+  invocation: Invocation,
+) => Promise<TenantVerdict>;
+
+export interface VerifyTenantDeps extends Pick<VerifyDeps, 'documents'> {
+  readonly sources: Iterable<Source>;
+  readonly lookUp: LookUpTenant;
+  readonly clock: Clock;
+}
+
+export function createVerifyTenant({ sources, lookUp, documents, clock }: VerifyTenantDeps): VerifyTenant {
+  const caches = new Map<string, TenantCache>();
+  for (const { name, findTenant } of sources) {
+    if (findTenant !== undefined)
+      caches.set(
+        name,
+        createTenantCache((tenantName) => lookUp(findTenant, tenantName), clock),
+      );
+  }
+
+  return async (source, request, signedBytes, invocation) => {
+    const { tenantName = '' } = request;
+    // `verify` decides by the secrets that it read last, so the ID always comes from the same lookup as the secret.
+    const lookups: TenantResult[] = [];
+    const secretsOf = async (name: string, after: 'start' | 'mismatch'): Promise<SecretResult> => {
+      const result = await caches.get(name)?.(tenantName, after);
+      if (result !== undefined) lookups.push(result);
+      return result?.kind === 'found' && result.secrets.length > 0
+        ? { kind: 'found', secrets: result.secrets }
+        : { kind: 'none', reason: 'no_usable_secret' };
+    };
+    const publicUrl = source.publicUrl && urlOfTenant(source.publicUrl, tenantName);
+    const deps = { secrets: { secretsOf }, documents };
+    return toVerdict(await verify(deps, { ...source, publicUrl }, request, signedBytes, invocation), lookups.at(-1));
+  };
+}
+
+/** Anyone can request any name, so a missing tenant or secret is the request's fault, and must not cause a 503. */
+function toVerdict(verified: Verified, lookup: TenantResult | undefined): TenantVerdict {
+  if (lookup === undefined) return { verified };
+  if (lookup.kind === 'unavailable') return { verified: { kind: 'key-unavailable', reason: lookup.reason } };
+  if (lookup.kind === 'none') return { verified: { kind: 'unauthenticated', reason: lookup.reason } };
+  return {
+    verified: verified.kind === 'no-secret' ? { kind: 'unauthenticated', reason: 'no_usable_secret' } : verified,
+    tenant: lookup.tenant,
+  };
+}
