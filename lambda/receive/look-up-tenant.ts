@@ -1,13 +1,12 @@
 /** Runs a source's `findTenant`, and validates its result. */
 import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
-import type { withTimeout } from '../adapters/with-timeout.ts';
 import type { FindTenant, TenantLookup } from '../authoring/find-tenant.ts';
 import { decodeItem } from '../core/encoding/attribute-value.ts';
 import { encodeRequestItem } from '../core/encoding/low-level.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { describeFailure, type MapStack } from '../core/failure.ts';
 import { isTenantName } from '../core/inbox/tenant-keys.ts';
-import { seconds } from '../core/time.ts';
+import { type DurationMs, seconds } from '../core/time.ts';
 import { invalidWork } from '../process/handler/writes.ts';
 import { nameOfThrown } from './verify-async.ts';
 
@@ -26,7 +25,7 @@ export type LookUpTenant = (findTenant: FindTenant, name: string) => Promise<Ten
 
 export interface LookUpDeps {
   readonly reader: TableReader;
-  readonly withTimeout: typeof withTimeout;
+  readonly withTimeout: <T>(work: Promise<T>, limit: DurationMs) => Promise<T>;
   readonly mapStack?: MapStack | undefined;
 }
 

@@ -4,7 +4,6 @@ import { DOCTOR_HEADER } from '../../../lambda/contract.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
 import {
   asyncScheme,
-  definePreset,
   defineSources,
   dropbox,
   hmac,
@@ -279,7 +278,7 @@ describe("a tenant's provider", () => {
         return { kind: 'verified', secretIndex: 0 };
       },
     });
-    const provider = definePreset({ ...hmac(SHOP), scheme });
+    const provider = { ...hmac(SHOP), scheme };
     const { receiver, shops, inboxKeys } = await makeTenantReceiver({ provider });
     shops.set('new', { id: 't3', secrets: [''] });
 
