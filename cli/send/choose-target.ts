@@ -1,5 +1,6 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalState } from '../base/local-state.ts';
+import { tenantUrl } from './choose-tenant.ts';
 
 /** The URL to send to, and the secret to sign with. */
 export interface Target {
@@ -10,7 +11,8 @@ export interface Target {
 }
 
 /**
- * Selects `url` or the emulator's webhook. The emulator's secrets are used only for its own origin.
+ * Selects `url` or the emulator's webhook. The emulator's secrets are used only for its own origin, and it has none
+ * for a tenant.
  *
  * @param url The value of `--url`. If absent, the emulator is the target.
  * @param asksSecret Whether to ask for a secret even if the emulator has one.
@@ -18,13 +20,15 @@ export interface Target {
  */
 export function chooseTarget(
   source: string,
+  tenant: string | undefined,
   url: string | undefined,
   asksSecret: boolean,
   local: LocalState | undefined,
 ): Target {
-  const target = url === undefined ? localUrl(source, local) : checkedUrl(url);
+  const base = url === undefined ? localUrl(source, local) : checkedUrl(url);
+  const target = tenant === undefined ? base : tenantUrl(base, source, tenant);
   const isLocal = local !== undefined && target.origin === new URL(local.apiUrl).origin;
-  if (!isLocal || asksSecret) return { url: target.href, isLocal, secret: 'ask' };
+  if (!isLocal || asksSecret || tenant !== undefined) return { url: target.href, isLocal, secret: 'ask' };
 
   const secret = local.secrets[source]?.[0];
   if (secret === undefined)

@@ -1,4 +1,6 @@
 import type { Command } from 'commander';
+import { urlOfTenant } from '../../lambda/authoring/find-tenant.ts';
+import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { readFixture } from '../../lambda/history/fixture.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
@@ -10,6 +12,7 @@ import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { describeProblem, readSecret } from '../toolkit/new-secret.ts';
 import { wholeNumber } from '../toolkit/options.ts';
 import { chooseTarget, type Target } from './choose-target.ts';
+import { chooseTenant } from './choose-tenant.ts';
 import { explainResponse } from './explain-response.ts';
 import { parseHeader, withoutFraming } from './given-headers.ts';
 import { describeInvalidJson } from './json-body.ts';
@@ -43,6 +46,7 @@ interface SendFlags {
   readonly header?: Readonly<Record<string, string>>;
   readonly set?: readonly string[];
   readonly url?: string;
+  readonly tenant?: string;
   readonly secretStdin?: true;
   readonly tamper?: true;
   readonly retry: number;
@@ -68,6 +72,7 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     ])
     .option('--header <name:value>', 'add or replace a request header; repeatable', parseHeader)
     .option('--url <url>', 'webhook URL (default: the local emulator)')
+    .option('--tenant <name>', "the tenant's name in the URL, for a source with findTenant")
     .option('--secret-stdin', 'read the signing secret from standard input')
     .option('--tamper', 'change one byte after signing and expect 401')
     .option('--retry <n>', 'retry each failed delivery up to n times', wholeNumber(0, MAX_RETRIES), 0)
@@ -79,8 +84,8 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
 }
 
 const HELP = `
-The local emulator supplies its signing secret. For another --url, enter the secret at the prompt or
-use --secret-stdin. Providers that sign with a private key are not supported.
+The local emulator supplies its signing secret. For another --url or a tenant, enter the secret at the
+prompt or use --secret-stdin. Providers that sign with a private key are not supported.
 A value of --set is read as JSON if it is valid JSON, but a string field does not become a number
 or a boolean.
 Retries honor Retry-After, and otherwise back off from 1 to 30 seconds.
@@ -96,6 +101,7 @@ Examples:
   npx oncehook send bazaar slip.credited --file slip.json --json
   npx oncehook send stripe charge.refunded --set data.object.payment_intent=pi_1
   npx oncehook send stripe invoice.paid --tamper
+  npx oncehook send shop order.paid --tenant acme
   npx oncehook send stripe invoice.paid --secret-stdin --url https://….amazonaws.com/webhooks/stripe < secret.txt`;
 
 async function runSend(
@@ -105,8 +111,10 @@ async function runSend(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, clock, chance, post } = context;
-  const source = requireSignable(knownSource(await context.loadSources(), sourceName));
-  const target = chooseTarget(source.name, options.url, options.secretStdin === true, context.readLocalState());
+  const named = splitTenant(sourceName);
+  const source = requireSignable(knownSource(await context.loadSources(), named.source));
+  const tenant = chooseTenant(source, named.tenant, options.tenant);
+  const target = chooseTarget(source.name, tenant, options.url, options.secretStdin === true, context.readLocalState());
   const file = await readInput(options, target, context);
   const fixture = readFixture(file);
   const body = fixture?.body ?? file;
@@ -141,13 +149,15 @@ async function runSend(
       `--tamper has no effect: ${source.name} authenticates with a token and does not sign the body.`,
     );
   }
-  const secret = await secretFor(target, source, options, context);
+  const secret = await secretFor(target, { ...source, name: forTenant(source.name, tenant) }, options, context);
 
   for (const note of [...headerNotes, ...delivery.notes, ...handlerNotes(source, delivery.types)])
     terminal.note(`note: ${note}`);
   const { url } = target;
   const report = beginReport({ url, times: options.times, delivery }, options.json === true, terminal.print);
-  const plan = { ...options, url, source, secret, delivery, headers, tamper: options.tamper === true };
+  const publicUrl = tenant === undefined ? source.publicUrl : source.publicUrl && urlOfTenant(source.publicUrl, tenant);
+  const tamper = options.tamper === true;
+  const plan = { ...options, url, source: { ...source, publicUrl }, secret, delivery, headers, tamper };
   let first: DeliveryResponse | undefined;
   let queued = 0;
   const onResponse = (response: DeliveryResponse): void => {
