@@ -2,7 +2,6 @@ import { type Command, Option } from 'commander';
 import { forwardingOf } from '../../lambda/authoring/forwarding.ts';
 import { describePossibleMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import { plural } from '../base/printable.ts';
@@ -14,7 +13,8 @@ import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, witho
 import { confirmDrop, type DropRequest } from './confirm-drop.ts';
 import { formatMasked, maskSecrets } from './masked-secret.ts';
 import { openStore, type StoreOptions } from './open-store.ts';
-import { ANY_SECRET, secretFormatOf } from './secret-format.ts';
+import { secretFromPem } from './pem-secret.ts';
+import { ANY_SECRET, type SourceSecretFormat, secretFormatOf } from './secret-format.ts';
 
 interface SecretOptions extends StoreOptions {
   readonly verbatim?: true;
@@ -25,7 +25,7 @@ interface SecretOptions extends StoreOptions {
 
 interface SecretRequest extends SecretOptions, DropRequest {
   readonly store: SigningSecretStore;
-  readonly format: SecretFormat | undefined;
+  readonly format: SourceSecretFormat | undefined;
   /** Whether the source has got tenants since its secrets were stored. */
   readonly isUnused: boolean;
 }
@@ -127,6 +127,7 @@ ${EXIT_CODES}
 Examples:
   npx oncehook secret set stripe
   npx oncehook secret set stripe --stack Webhooks < secret.txt
+  npx oncehook secret set wise < public-key.pem
   npx oncehook secret add github
   npx oncehook secret drop github
   npx oncehook secret show github
@@ -138,7 +139,9 @@ async function readNew({ source, format, verbatim, terminal }: SecretRequest): P
       `note: The provider of ${source} is unknown, so the secret's format is not checked. Pass --entry FILE to check it.`,
     );
   }
-  const secret = await readSecret(terminal, `Secret for ${source}`, verbatim === true ? undefined : format);
+  const secret = await readSecret(terminal, `Secret for ${source}`, verbatim === true ? undefined : format, (pem) =>
+    secretFromPem(pem, format),
+  );
   const expected = format ?? ANY_SECRET;
   requireUsable(expected, secret, verbatim === true);
   const doubt = verbatim === true ? undefined : describePossibleMistake(secret);

@@ -11,7 +11,7 @@ export interface MaskedSecret {
   readonly index: number;
   readonly role: 'current' | 'previous';
   readonly characters: number;
-  /** The last four characters. Omitted for a short secret, of which they would reveal too much. */
+  /** The last four characters. Omitted for a short secret, of which they would reveal too much, and for a PEM key. */
   readonly endsWith: string | undefined;
   /** First 8 hex digits of the SHA-256 of its text. */
   readonly sha256: string;
@@ -28,7 +28,7 @@ export function maskSecrets(secrets: readonly string[], format: SecretFormat | u
     index: position + 1,
     role: position === 0 ? 'current' : 'previous',
     characters: secret.length,
-    endsWith: secret.length >= LONG_CHARACTERS ? secret.slice(-4) : undefined,
+    endsWith: secret.length >= LONG_CHARACTERS && !secret.includes('\n-----END ') ? secret.slice(-4) : undefined,
     sha256: createHash('sha256').update(secret).digest('hex').slice(0, 8),
     problem: format === undefined ? undefined : (describeProblem(format, secret) ?? describeMistake(format, secret)),
   }));

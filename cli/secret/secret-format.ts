@@ -6,6 +6,9 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
 
+/** A secret's format, and whether it may be a PEM key. A public key as an HMAC secret would let anyone sign. */
+export type SourceSecretFormat = SecretFormat & { readonly takesPem?: boolean };
+
 /**
  * The format of the secret of a source, of `deliver:<target>` or of `reconcile:<source>`.
  *
@@ -15,7 +18,7 @@ import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
 export async function secretFormatOf(
   name: string,
   findSource: (name: string) => Promise<Source | undefined>,
-): Promise<SecretFormat | undefined> {
+): Promise<SourceSecretFormat | undefined> {
   if (isName(targetOfSecretName(name) ?? '')) return standardWebhooks().scheme.secret;
   const reconciled = sourceOfApiKeyName(name);
   const { source: sourceName, tenant } = splitTenant(reconciled ?? name);
@@ -26,7 +29,9 @@ export async function secretFormatOf(
     );
   }
   if (tenant !== undefined) throw new UserError(`Pass only the source's name, ${sourceName}.`);
-  return reconciled === undefined ? source?.provider.scheme.secret : API_KEY;
+  if (reconciled !== undefined) return API_KEY;
+  const scheme = source?.provider.scheme;
+  return scheme && { ...scheme.secret, takesPem: scheme.kind === 'code' || scheme.kind === 'public-key' };
 }
 
 /** A format that matches the API keys of every provider that can be reconciled. */

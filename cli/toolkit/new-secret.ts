@@ -13,17 +13,20 @@ const MAX_SECRET_BYTES = 64 * 1024;
  * Reads a secret from standard input or a hidden prompt, without a byte order mark or surrounding line breaks. Quotes and
  * whitespace are removed only if `format` shows that they cannot belong to the secret.
  *
- * @throws UserError unless it is one line of UTF-8 text.
+ * @param fromPem Converts a PEM file to a secret. Without it, such a file is rejected like any text of several lines.
+ * @throws UserError unless it is UTF-8 text, and one line or an accepted PEM file.
  */
 export async function readSecret(
   terminal: Terminal,
   prompt: string,
   format: SecretFormat | undefined,
+  fromPem?: (pem: string) => string,
 ): Promise<string> {
   const text = terminal.isInteractive
     ? await terminal.askHidden(`${prompt} (not shown): `)
     : decode(await terminal.readInput(MAX_SECRET_BYTES));
   const line = text.replaceAll(/^[\uFEFF\r\n]+|[\r\n]+$/g, '');
+  if (fromPem !== undefined && /^\s*-----BEGIN .*[\r\n]/.test(line)) return fromPem(line);
   const unquoted = withoutResidue(line);
   // Supabase shows its secrets with the signature version in front.
   const candidates = [line, unquoted, unquoted.replace(/^v1,(?=whsec_)/, '')];
@@ -60,6 +63,9 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
 
 /** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
 export function describeMistake(format: SecretFormat, secret: string): string | undefined {
+  // The prompt reads one line, so this is what remains of a pasted key.
+  if (/^-----BEGIN [A-Z0-9 ]+-----$/.test(secret))
+    return 'is only the first line of a PEM key, which must come from standard input (< key.pem)';
   const mistake = describeClearMistake(secret);
   if (mistake !== undefined) return mistake;
   if (examineSecret(format, secret) === 'too_short') return `is shorter than ${format.minKeyBytes} bytes`;

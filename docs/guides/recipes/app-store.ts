@@ -6,6 +6,7 @@ const verifiers: Record<string, SignedDataVerifier> = {}; // Each caches revocat
 export const appStore = definePreset({
   name: 'app-store',
   scheme: asyncScheme({
+    secret: { encoding: 'base64', minKeyBytes: 16 },
     async verify({ request, secrets }) {
       const roots = secrets.map((root) => Buffer.from(root, 'base64'));
       const verifier = (verifiers[secrets.join()] ??=

@@ -62,6 +62,18 @@ describe('the data folder', () => {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
+  it('restores a PEM key with its line breaks, and generates no secret in its place', () => {
+    const pem = '-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----';
+    const store = seeded(GITHUB);
+    store.put('signing', JSON.stringify({ github: [pem] }));
+    saveDataFolder(folder, { ...openDataFolder(folder), secrets: store.all() });
+
+    const restored = createSecretStore(openDataFolder(folder).secrets);
+    seedSigningSecrets(restored, 'signing', [GITHUB]);
+
+    expect(readSigningSecrets(restored, 'signing')).toEqual({ github: [pem] });
+  });
+
   it('restores credentials and secrets in the next run, from a file with mode 0600', () => {
     const { credentials } = openDataFolder(folder);
     const store = seeded(STRIPE);
