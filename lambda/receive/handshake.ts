@@ -36,7 +36,7 @@ export function respondToUnsigned(source: Source, request: InboundRequest): Hand
   const handshake = (source.provider.handshake ?? []).find(
     (one): one is Unsigned => one.kind === 'echo-query' && fitsQuery(one, request.method, query),
   );
-  if (handshake === undefined) return undefined;
+  if (handshake === undefined) return echoHeader(source, request);
 
   const { parameter, token } = handshake;
   if (token !== undefined && !isToken(query.getAll(token.parameter), token.sha256)) {
@@ -49,6 +49,20 @@ export function respondToUnsigned(source: Source, request: InboundRequest): Hand
       : rejected({ kind: 'malformed', reason: `the query has no usable ${parameter}` });
   }
   return echo(challenge);
+}
+
+function echoHeader({ provider }: Source, { method, headers }: InboundRequest): HandshakeOutcome | undefined {
+  for (const one of provider.handshake ?? []) {
+    // The name is checked here too, because a preset need not come from `definePreset`.
+    if (method !== 'GET' || one.kind !== 'echo-header' || !one.header.includes('challenge')) continue;
+    const challenge = headers[one.header];
+    if (challenge === undefined) continue;
+    if (challenge.length > MAX_CHALLENGE_CHARACTERS) return rejected({ kind: 'too-large' });
+    return BASE64_TOKEN.test(challenge)
+      ? json(200, { [one.field]: challenge })
+      : rejected({ kind: 'malformed', reason: `${one.header} is not a base64 token` });
+  }
+  return undefined;
 }
 
 /** Whether the source has signed handshakes, in which case every verified body must be checked for one. */
@@ -84,7 +98,7 @@ export async function respondToSigned(
       if (key === undefined)
         return rejected({ kind: 'no-secret', reason: `${source.name} has no usable secret for the URL check` });
       return withChallenge(body, handshake.field, (challenge) =>
-        PROVABLE.test(challenge)
+        BASE64_TOKEN.test(challenge)
           ? json(200, {
               [handshake.plain]: challenge,
               [handshake.proof]: createHmac('sha256', key).update(challenge).digest('hex'),
@@ -159,7 +173,7 @@ const VISIBLE = new RegExp(`^[\\x20-\\x3b\\x3d\\x3f-\\x7e]{1,${MAX_CHALLENGE_CHA
  * Only base64 tokens are signed. A delivery's signed text never looks like one, so the response cannot be used to forge
  * a signature.
  */
-const PROVABLE = /^[A-Za-z0-9+/=_-]+$/;
+const BASE64_TOKEN = /^[A-Za-z0-9+/=_-]+$/;
 
 const echo = (challenge: string): HandshakeResponse => ({
   kind: 'handshake',

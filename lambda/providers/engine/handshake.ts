@@ -26,6 +26,12 @@ export type Handshake =
       readonly where?: Readonly<Record<string, string>>;
       readonly token?: { readonly parameter: string; readonly sha256: string };
     }
+  /**
+   * An unsigned `GET` with a header that is echoed as the JSON field `field`. The value may contain only base64 and
+   * base64url characters. The header's lower-case name must contain `challenge`, so that the response cannot reveal
+   * a credential, such as one that a proxy adds.
+   */
+  | { readonly kind: 'echo-header'; readonly header: `${string}challenge${string}`; readonly field: string }
   /** A signed request with a body field that is echoed as text. */
   | { readonly kind: 'echo-field'; readonly mark: HandshakeMark; readonly field: readonly string[] }
   /**

@@ -1,0 +1,180 @@
+/** Runs the examples of docs/guides/custom-providers.md. OpenSSL computed the signatures, with `openssl dgst -sha256`. */
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { createRequire } from 'node:module';
+import { transformSync } from 'esbuild';
+import { describe, expect, it } from 'vitest';
+import * as oncehook from '../../../lambda/oncehook.ts';
+import { createReceiver } from '../../support/receiver.ts';
+import { anOperatorOf } from '../cli/secret/an-operator-of.ts';
+import { blocksOf, rowsOf } from './pages.ts';
+
+/** Runs the sample that exports `name`, and returns that preset. */
+function presetOf(name: string): oncehook.AnyPreset {
+  const sample = blocksOf('docs/guides/custom-providers.md').find(({ code }) => code.includes(`const ${name} =`));
+  const { code } = transformSync(sample?.code ?? '', { loader: 'ts', format: 'cjs' });
+  const load = (id: string): unknown => (id === 'oncehook' ? oncehook : createRequire(import.meta.url)(id));
+  return new Function('module', 'require', `${code}\nreturn module.exports;`)({}, load)[name];
+}
+
+async function receiverOf(provider: oncehook.AnyPreset, secrets: readonly string[]) {
+  const types: string[] = [];
+  const sources = oncehook.defineSources({ s: { provider, on: { '*': async ({ type }) => void types.push(type) } } });
+  const receiver = await createReceiver(sources, { s: secrets });
+  async function post(body: string, headers: Readonly<Record<string, string>> = {}): Promise<number> {
+    const { statusCode } = await receiver.send('s', { body, headers });
+    await receiver.workAll();
+    return statusCode;
+  }
+  return { receiver, types, post };
+}
+
+const TOKEN = 'a-token-of-sufficient-length';
+
+it('the Telegram example applies each update once, and rejects another token', async () => {
+  const { post, types } = await receiverOf(presetOf('telegram'), [TOKEN]);
+  const update = (body: object, token = TOKEN) =>
+    post(JSON.stringify(body), { 'x-telegram-bot-api-secret-token': token });
+
+  await update({ update_id: 1, message: { text: 'hi' } });
+  await update({ update_id: 1, message: { text: 'hi' } });
+  await update({ update_id: 2, callback_query: {} });
+
+  expect(await update({ update_id: 3, message: {} }, `${TOKEN}x`)).toBe(401);
+  expect(types).toEqual(['message', 'callback_query']);
+});
+
+describe('the Wise example', () => {
+  const KEY = `-----BEGIN PUBLIC KEY-----
+MIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEAu3m/yz1aUc9Gb2Sc9ORP
+SRlpw626OHV4Qtlan4n0i82WJX08LVleRr5zcVov6BmyeYGwEEsF30SzDIRHtXlx
+6o4wsGgsCGytkrjLLLTVGkYX7lFVUXUo+25UK/oiHzEVLaAd/ctSnQRj35WKAVxw
+pmnAulNLvdLcwX+9PHUEs4nLjaB9INVBkJXCfcxzk/R+MDFjLyPqEu+fc/Jx4FdM
+YB9IxbkkTSubx+zqgQt0FcybdZn013M1ontK+XPPODnUmqdHy2BGgm+gIBKXjMiu
+Mx7R+MixL4qb6bgpSewQBmYn6RhJpQO/pXwFwginWqR8IQ94bgWCsJEZwavm9+uS
+VwIDAQAB
+-----END PUBLIC KEY-----
+`;
+  const FIRST = {
+    body: '{"data":{"resource":{"type":"transfer","id":111},"current_state":"processing","occurred_at":"2026-12-01T12:34:56Z"},"event_type":"transfers#state-change","sent_at":"2026-12-01T12:35:00Z"}',
+    signature:
+      'M/1ygUwukfWoRL6UaJppJp+pe5PxHyy3wO0GCPbEx0kUA5vOvKZjVN6vVDYhDProY86wprNX18QRqRd0GxAVDJHkV/C/yLSqW3asdDNVxLaa1Drz+najTKs3Ygk0YnMMHuTvFwknl2dBsw8XwMIRfv5Y3e+AKhCvtFGSwDPCTeXMk26McZ7aEYYwhBw1bFo09IvoAdKtUH5YFfabwq9AkTKNTK9Nnv71HP8q14DPC8EDQjuD91GpymqKvwZRHjKeosVYLvPhYts/hnfGmdd3QCuRRWIZhhua+kWjHOlgCDhdltppmN7G//y4VmCEMj3v3SyrG5lqQaGbFbUzOOHaIw==',
+  };
+  const RETRY = {
+    body: FIRST.body.replace('12:35:00', '12:36:00'),
+    signature:
+      'blI4Al4fQwMhMPAs/a/BI2zWdE+y4338X/UQQs2wbuXzyJ9zNl4IT4aGslLEP9zPaDdZzHX3PMN80FpbijM7YXC3PIXo0qFyFpr4d+d+ZK0n6uKNjchLjZjRQYoV42BZFZJd7iziYCtfwuu0Sm90Abg1Y7DmF4NKqGxr376ju9DGcdZgPWok5GlVwozKUDOTD4ndHtCxiUWNktASGkWM1f86eM7Wgc9ITmhc4Pv5e2gWCPUphqfhghyLF6yX8F8NjjrEvYPsQ1LEYfl3jT19OdW+hmCboWpsK7k9prmNRCt4uA9Xw4ADMx0VBQc5C3k/qGFb4gwfBoG9dgE0Q9bsrA==',
+  };
+  const signed = (signature: string) => ({ 'x-signature-sha256': signature });
+  const pemOf = ({ publicKey }: { publicKey: KeyObject }): string =>
+    String(publicKey.export({ format: 'pem', type: 'spki' }));
+
+  it('applies an event once during a rotation, with the keys that `secret set` and `secret add` stored', async () => {
+    const { run, stored } = anOperatorOf(presetOf('wise'));
+    await run(['set'], KEY.replaceAll('\n', '\r\n'));
+    await run(['add'], pemOf(generateKeyPairSync('rsa', { modulusLength: 1024 })));
+    const { post, types, receiver } = await receiverOf(presetOf('wise'), stored());
+
+    await post(FIRST.body, signed(FIRST.signature));
+
+    expect(await post(RETRY.body, signed(RETRY.signature))).toBe(200);
+    expect(types).toEqual(['transfers#state-change']);
+    expect(receiver.ended[0]).toMatchObject({ secretIndex: 1 });
+  });
+
+  it.each([
+    ["another body's signature", KEY, RETRY.signature, 401],
+    ['a signature that is not base64', KEY, '!', 401],
+    ["the emulator's generated secret", 'ab'.repeat(32), FIRST.signature, 503],
+    ['a key that is not RSA', pemOf(generateKeyPairSync('ed25519')), FIRST.signature, 503],
+  ])('rejects a delivery with %s', async (_title, secret, signature, status) => {
+    const { post, types } = await receiverOf(presetOf('wise'), [secret]);
+
+    expect(await post(FIRST.body, signed(signature))).toBe(status);
+    expect(types).toEqual([]);
+  });
+});
+
+it('the WooCommerce example answers the ping, and keeps apart two orders of one second', async () => {
+  const { post, types } = await receiverOf(presetOf('wooCommerce'), ['a secret of the shop']);
+  const order = (id: number, signature: string) =>
+    post(`{"id":${id},"status":"processing"}`, {
+      'x-wc-webhook-signature': signature,
+      'x-wc-webhook-topic': 'order.created',
+      'x-wc-webhook-delivery-id': 'd41d8cd9',
+    });
+
+  expect(await post('webhook_id=7')).toBe(200);
+  await order(7, 'EQ5Rs5nG6OIC+5RVv2nxAtVFpJsBwdkon25TMZQ5Z5U=');
+  await order(7, 'EQ5Rs5nG6OIC+5RVv2nxAtVFpJsBwdkon25TMZQ5Z5U=');
+  await order(8, 'ecezDQ2CEu33HE19ryq+ZjwwJKbhNnWpawVyeHB4NEw=');
+
+  expect(await order(9, 'ecezDQ2CEu33HE19ryq+ZjwwJKbhNnWpawVyeHB4NEw=')).toBe(401);
+  expect(types).toEqual(['order.created', 'order.created']);
+});
+
+it('the Okta example passes the one-time verification, and applies each event of a batch once', async () => {
+  const { post, types, receiver } = await receiverOf(presetOf('okta'), [TOKEN]);
+  const headers = { authorization: TOKEN, 'x-okta-verification-challenge': 'Me_rShK8JHsTnbyYrWXCEoMGbM_zsZ6k0hLPZ_Pg' };
+  const events = ['user.session.start', 'user.session.end'].map((eventType, at) => ({ uuid: `u${at}`, eventType }));
+  const body = JSON.stringify({ eventType: 'com.okta.event_hook', data: { events } });
+
+  const response = await receiver.send('s', { method: 'GET', body: '', headers });
+  await post(body, { authorization: TOKEN });
+  await post(body, { authorization: TOKEN });
+
+  expect(response).toMatchObject({
+    statusCode: 200,
+    headers: { 'content-type': 'application/json' },
+    body: '{"verification":"Me_rShK8JHsTnbyYrWXCEoMGbM_zsZ6k0hLPZ_Pg"}',
+  });
+  expect(types).toEqual(['user.session.start', 'user.session.end']);
+});
+
+it("a verifier's request.url has the query although the source has no publicUrl", async () => {
+  const urls: string[] = [];
+  const scheme = oncehook.asyncScheme({
+    async verify({ request }) {
+      urls.push(request.url);
+      return { kind: 'verified', secretIndex: 0 };
+    },
+  });
+  const { receiver } = await receiverOf({ ...presetOf('telegram'), scheme }, [TOKEN]);
+
+  await receiver.send('s', { body: '{}', event: { rawQueryString: 'data.id=7' } });
+  await receiver.send('s', { body: '{}' });
+
+  expect(urls).toEqual(['?data.id=7', '']);
+});
+
+describe('the unsupported deliveries in docs/reference/providers.md', () => {
+  const headers = { 'x-telegram-bot-api-secret-token': TOKEN };
+
+  it.each([
+    ['any method other than `POST`', { method: 'PUT', headers }],
+    ['gzip or deflate', { headers: { ...headers, 'content-encoding': 'br' } }],
+    ['size limit', { headers, body: ' '.repeat(1001) }],
+    ['A secret that arrives', { headers: { 'x-hook-secret': TOKEN } }],
+    ['A URL check that no', { method: 'GET', event: { rawQueryString: 'crc_token=a' } }],
+  ])('get the status in the row "%s"', async (words, delivery) => {
+    const { receiver } = await receiverOf(presetOf('telegram'), [TOKEN]);
+    const row = rowsOf('docs/reference/providers.md', 'Unsupported').find(([kind]) => kind?.includes(words));
+
+    const { statusCode } = await receiver.send('s', { body: '{}', ...delivery });
+
+    expect(row?.[1]?.slice(0, 3)).toBe(String(statusCode));
+  });
+
+  it('leave out a batch of JSON lines, which a verifier can return as its payload', async () => {
+    const scheme = oncehook.asyncScheme({
+      async verify({ request }) {
+        const lines = Buffer.from(request.body).toString().split('\n');
+        return { kind: 'verified', secretIndex: 0, payload: lines.map((line) => JSON.parse(line)) };
+      },
+    });
+    const { post, types } = await receiverOf({ ...presetOf('telegram'), scheme, batch: [] }, [TOKEN]);
+
+    await post('{"update_id":1,"message":{}}\n{"update_id":2,"poll":{}}');
+
+    expect(types).toEqual(['message', 'poll']);
+  });
+});
