@@ -9,10 +9,12 @@
  * 2. Commit 7e2a0ef. Placeholders are skipped. If the signed text is not the body, the signed text is hashed.
  * 3. A batch entry without an ID has the hash of its own content, because providers regroup entries when they retry.
  */
+
 import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
 import { stringifyJson } from '../core/encoding/json.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
 import { bodyEventId, inboxEventId, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { splitTenant } from '../core/inbox/tenant-keys.ts';
 import { summarise } from '../core/outcome.ts';
 import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-id.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
@@ -153,7 +155,7 @@ function applyOverride(source: Source, event: IdentifiableEvent): { readonly eve
   if (source.id === undefined) return { eventId: event.id };
   let id: unknown;
   try {
-    id = source.id(event);
+    id = source.id({ ...event, ...splitTenant(source.name) });
   } catch (error) {
     const { name, message } = summarise(error);
     return { problem: `the id override of the source failed: ${name}: ${message}` };
