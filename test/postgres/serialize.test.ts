@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
+import type { WebhookEvent } from '../../lambda/oncehook.ts';
 import { lostResponse, sdkError } from '../support/protocol.ts';
-import { createGate, LEASE_MS } from './support/fixture.ts';
+import { type Body, createGate, LEASE_MS } from './support/fixture.ts';
 import { credit, describeStores, type StoreFixture } from './support/stores.ts';
 
 const serialize = () => 'sub_1';
@@ -39,6 +40,28 @@ describeStores({
     await finish();
 
     expect([await f.send(ruleOf(f), { source: 'other' }), await f.balance()]).toEqual([PROCESSED, 20]);
+  },
+
+  async 'keeps the keys, sequences and names of each tenant apart'(f) {
+    const order = {
+      resource: () => 'o7',
+      sequence: ({ body }: WebhookEvent<Body>) => body.sequence,
+      scope: 'orders',
+      tie: 'apply',
+    } as const;
+    const handle = f.handler(async (event, work) => {
+      work.alsoOnce(`o7-${event.body.sequence}`);
+      await credit(event, work);
+    });
+    const send = async (source: string, sequence: number, id = 'evt_1') =>
+      (await f.send({ serialize, order, handle }, { source, sequence, id })).kind;
+    await hold(f);
+
+    const first = [await send('shop/acme', 7), await send('shop/bolt', 1), await send('shop/Acme', 7)];
+    const later = [await send('market/acme', 7), await send('market/acme', 2, 'evt_2'), await send('shop', 9)];
+
+    expect(first).toEqual(['processed', 'processed', 'processed']);
+    expect([later, await f.balance()]).toEqual([['duplicate', 'superseded', 'retry-later'], 30]);
   },
 
   async 'waits briefly for the holder'(f) {

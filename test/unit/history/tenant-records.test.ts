@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
+import { encodeRetryMessage } from '../../../lambda/core/queue/retry-message.ts';
 import { encodeFixture, readFixture } from '../../../lambda/history/fixture.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { EVENTS } from '../../support/receiver.ts';
@@ -47,6 +48,24 @@ describe("the history of a tenant's event", () => {
       ['shop', 'tenant-.'],
       ['shop', 'tenant-..'],
     ]);
+  });
+
+  it('gives an extra attempt to the event, unless its source has lost its tenants', async () => {
+    const runs: unknown[] = [];
+    const failing: Handler<Order> = async ({ tenant }) => Promise.reject(new Error(`down ${runs.push(tenant)}`));
+    const h = await aHistory({ sources: tenantSources({ on: { paid: failing } }) });
+    const retry = encodeRetryMessage('shop/acme#1001');
+    const work = async (message: string): Promise<void> => {
+      h.queues.put(EVENTS, message);
+      await h.workAll();
+    };
+
+    await work(encodeEnvelope(envelopeOf('shop/acme', '1001', h.clock.now())));
+    await work(retry);
+    h.deployFailing('paid');
+    await work(retry);
+
+    expect([runs, h.outcomes.length]).toEqual([['acme', 'acme'], 2]);
   });
 
   it.each(['shop/acme', 'shop', 'plain/acme'])('is not recorded for %s with history: false', async (source) => {

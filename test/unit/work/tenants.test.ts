@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { withRepairs } from '../../../lambda/authoring/repairs.ts';
+import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
+import { toRepairEnvelope } from '../../../lambda/core/repair.ts';
 import type { WebhookEvent } from '../../../lambda/oncehook.ts';
-import { aTenantWorker, tenantSources } from './a-tenant-worker.ts';
+import { EVENTS } from '../../support/receiver.ts';
+import { aTenantWorker, envelopeOf, tenantSources } from './a-tenant-worker.ts';
 
 function recording() {
   const seen: WebhookEvent[] = [];
@@ -21,6 +24,35 @@ describe("a tenant's queued event", () => {
       { source: 'shop', tenant: 'acme', id: '1001' },
       { source: 'shop', tenant: 'bolt', id: '1001' },
     ]);
+  });
+
+  it("is a duplicate under an earlier ID only of the same tenant's event", async () => {
+    const { run, receiver } = await aTenantWorker(recording().sources);
+    await run('shop/acme', 'old');
+    const earlierIds = [{ eventId: 'old', idRule: 1, onOtherBody: 'duplicate' } as const];
+
+    for (const source of ['shop/bolt', 'shop/acme']) {
+      const envelope = { ...envelopeOf(source, 'new', receiver.clock.now()), idRule: 2, earlierIds };
+      receiver.queues.put(EVENTS, encodeEnvelope(envelope));
+      await receiver.workAll();
+    }
+
+    expect(receiver.outcomes.map(({ kind }) => kind)).toEqual(['processed', 'processed', 'duplicate']);
+  });
+
+  it('is repaired with its source and its tenant', async () => {
+    const { seen, sources } = recording();
+    const { run, receiver } = await aTenantWorker(sources);
+    await run('shop/acme', '1001');
+    const [row] = await receiver.stage.items('inbox');
+    const applied = { source: 'shop/acme', eventId: '1001', claimToken: String(row?.['claimToken']) };
+
+    const repair = toRepairEnvelope('fix', envelopeOf('shop/acme', '1001', receiver.clock.now()), applied);
+    receiver.queues.put(EVENTS, encodeEnvelope(repair));
+    await receiver.workAll();
+
+    expect(seen[1]).toMatchObject({ source: 'shop', tenant: 'acme', id: '1001' });
+    expect((await receiver.stage.items('inbox')).map(({ id }) => id)).toContain('repair:fix:shop/acme#1001');
   });
 
   it('differs from the event of a source without tenants, which has no tenant field', async () => {
