@@ -1,5 +1,6 @@
 import { decodeBucket } from '../../lambda/adapters/dynamodb/rate-buckets.ts';
 import type { WireItem } from '../../lambda/adapters/dynamodb/wire-item.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { fromUs, parseBucketKey, slotsAhead } from '../../lambda/core/queue/rate-bucket.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 
@@ -15,7 +16,8 @@ export interface SlotWait {
 export function slotWaitsOf(items: readonly WireItem[], now: EpochMs): readonly SlotWait[] {
   const waits = new Map<string, SlotWait>();
   for (const item of items) {
-    const { source, perSecond } = parseBucketKey(item['id']?.S ?? '');
+    const { source: qualified, perSecond } = parseBucketKey(item['id']?.S ?? '');
+    const source = withoutTenant(qualified);
     const bucket = decodeBucket(item);
     const events = slotsAhead(bucket, perSecond, now);
     if (events === 0) continue;

@@ -27,7 +27,7 @@ export function splitSourceFilter(filter: SourceFilter): { source: string | unde
 
 const NO_SOURCE = { source: undefined, tenant: undefined };
 
-/** @param key An inbox key, a sequence key, a message ID or a qualified source. */
+/** @param key An inbox key, a sequence key or a message ID. */
 export function matchesSource(key: string, filter: SourceFilter): boolean {
   const { source, tenant } = splitSourceFilter(filter);
   const has = withoutTenant(key.split('#', 1)[0] ?? '');

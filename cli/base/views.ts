@@ -88,7 +88,7 @@ export interface SourceBacklog {
   readonly isSampled: boolean;
   /** When the oldest event was received, or requeued by an operator. `null` if no sampled event was still waiting. */
   readonly oldestAt: string | null;
-  readonly latestError: (Failure & { readonly at: string; readonly eventId: string }) | null;
+  readonly latestError: (Failure & { readonly at: string; readonly eventId: string; readonly tenant?: string }) | null;
 }
 
 /** The events that are currently waiting, by source. Sources without any are omitted. */

@@ -7,11 +7,14 @@
  * never applied, so older events are never queued.
  */
 import type { Sources } from '../../lambda/authoring/source.ts';
+import { withTenants } from '../../lambda/authoring/tenant-sources.ts';
 import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../../lambda/history/backfill-attribute.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, splitKey } from '../records/event-summary.ts';
@@ -21,12 +24,12 @@ import type { Candidate, Skip } from './bulk.ts';
 
 type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
 
-const describeSkips = (): Readonly<Record<BackfillVerdict, Skip | undefined>> => ({
+const describeSkips = ({ tenant }: EventFilter): Readonly<Record<BackfillVerdict, Skip | undefined>> => ({
   eligible: undefined,
   'no-handler': { why: 'the deployment has no handler for the event type', isExpected: true },
   'no-payload': { why: 'no payload is stored', isExpected: true },
   'too-old': {
-    why: `older than the dedup window. Decide for each one with \`${suggest('events replay --reason TEXT', 'ID')}\`, which repeats its writes if it was ever applied`,
+    why: `older than the dedup window. Decide for each one with \`${suggest(`events replay${sourceFlags({ tenant })} --reason TEXT`, 'ID')}\`, which repeats its writes if it was ever applied`,
   },
 });
 
@@ -44,7 +47,7 @@ export async function* planBackfill(
   window: DedupWindow,
 ): AsyncIterable<Candidate<RecordedEvent>> {
   const sources = await deployedSources(services.deployment);
-  const skips = describeSkips();
+  const skips = describeSkips(filter);
   for await (const { events } of searchHistory(services, { ...filter, status: 'ignored', oldestFirst: true })) {
     for (const event of events) {
       const { record } = event;
@@ -60,7 +63,7 @@ function verdictOf(
   window: DedupWindow,
   now: EpochMs,
 ): BackfillVerdict {
-  const source = sources?.get(splitKey(record.key).source);
+  const source = sources && withTenants(sources).get(splitKey(record.key).source);
   if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined)) return 'no-handler';
   if (record.bodyHash === undefined) return 'no-payload';
   const isTooOld = now >= (record.backfillUntil ?? Number.POSITIVE_INFINITY) || mayBeForgotten(record, now, window);
@@ -73,6 +76,11 @@ export async function backfillEvent({ history, deployment }: HistoryServices, re
   if (stored === undefined) return false;
   const queue = await deployment.queue('events');
   const body = await history.toMessage(stored);
-  await queue.send({ body, attributes: { [BACKFILL_ATTRIBUTE]: 'true' }, fifo: undefined, tenant: stored.source });
+  await queue.send({
+    body,
+    attributes: { [BACKFILL_ATTRIBUTE]: 'true' },
+    fifo: undefined,
+    tenant: withoutTenant(stored.source),
+  });
   return true;
 }

@@ -2,12 +2,13 @@
 import { epochMs } from '../../lambda/core/time.ts';
 import { printable } from '../base/printable.ts';
 import { type KnownEvent, ownTimeOf, splitKey, summaryOf } from '../records/event-summary.ts';
-import { asJsonLine, countOf, nameOf, summaryAsLine } from '../records/report.ts';
+import { asJsonLine, countOf, nameOf, summaryAsLine, withTenantField } from '../records/report.ts';
 import type { EventFilter } from '../records/search-history.ts';
 import { inTurn, PREVIEWED, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
+import { createTenantCounts } from '../toolkit/tenant-counts.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import type { WatchedFilter } from './watch-filter.ts';
 
@@ -81,7 +82,7 @@ export interface BulkPlan<Event extends KnownEvent> {
   readonly missed: Skip;
 }
 
-export interface BulkOptions extends TargetOptions {
+export interface BulkOptions extends TargetOptions, Pick<EventFilter, 'source' | 'tenant' | 'tag'> {
   readonly limit?: number;
   /** The most events per second. @default no limit */
   readonly rate?: number;
@@ -101,6 +102,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   const skipped = new Map<string, number>();
   let isComplete = true;
   const first: Event[] = [];
+  const tenants = createTenantCounts('event');
   let eligible = 0;
   let warned = 0;
   for await (const { event, skip } of selection()) {
@@ -113,6 +115,7 @@ export async function previewAndRun<Event extends KnownEvent>(
       continue;
     }
     if (++eligible <= Math.min(limit, PREVIEWED)) first.push(event);
+    if (options.tag !== undefined && eligible <= limit) tenants.add(summaryOf(event).key);
     if (warning?.appliesTo(event) === true) warned += 1;
   }
   const total = Math.min(eligible, limit);
@@ -121,6 +124,7 @@ export async function previewAndRun<Event extends KnownEvent>(
   if ((await explanation?.print()) === false) isComplete = false;
   if (warning !== undefined && warned > 0) terminal.note(`Warning: ${warning.describe(warned)}`);
   for (const [why, count] of skipped) terminal.note(`Skipping ${countOf(count)}: ${why}`);
+  tenants.print(terminal);
   terminal.note(`${countOf(total)} to ${verb.toLowerCase()}.`);
   if (total === 0) return isComplete ? EXIT.done : EXIT.unexpected;
   for (const line of consequences) terminal.note(`- ${line}`);
@@ -136,7 +140,7 @@ export const previewLine = (event: KnownEvent): string => summaryAsLine(summaryO
 
 function resultLine({ key, ok, message }: EventResult, kind: string, json: BulkOptions['json']): string {
   const line = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
-  return json === true ? asJsonLine(line) : `${nameOf(line)}  ${printable(message ?? kind)}`;
+  return json === true ? asJsonLine(withTenantField(line)) : `${nameOf(line)}  ${printable(message ?? kind)}`;
 }
 
 /** Prints each item's result. On a screen it omits later successes, which would bury the preview and the skipped items. */

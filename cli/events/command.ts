@@ -3,7 +3,7 @@ import { eventNameOf, withEventArguments, withOptionalEventArguments } from '../
 import { MESSAGE_STATUSES } from '../records/messages.ts';
 import { withAuditOptions } from '../toolkit/audit-options.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
-import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { addCorrectionCommands } from './correction-commands.ts';
 import { statusOption, withApplicationOptions, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
@@ -22,7 +22,9 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
   const forMany = (name: string): Command =>
     withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line'));
   const forOne = (name: string): Command =>
-    withEventArguments(withTargetOptions(events.command(name), 'print one JSON object'));
+    withEventArguments(withTargetOptions(events.command(name), 'print one JSON object')).addOption(
+      tenantOption("the event's tenant"),
+    );
 
   withApplicationOptions(forMany('list'))
     .summary('list events, newest first')
@@ -46,8 +48,8 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     )
     .addOption(new Option('--effects', 'also print the writes, steps and messages that it committed').conflicts('body'))
     .addHelpText('after', SHOW_HELP)
-    .action(async (first: string, id: string | undefined, options: ShowOptions) =>
-      end(await show(id === undefined ? undefined : first, id ?? first, options, context)),
+    .action(async (first: string, second: string | undefined, options: ShowOptions) =>
+      end(await show(eventNameOf(first, second, options.tenant), options, context)),
     );
 
   forOne('export')
@@ -56,7 +58,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .option('--output <file>', 'new file to write, or - for standard output (default: SOURCE-ID.json)')
     .addHelpText('after', EXPORT_HELP)
     .action(async (first: string, second: string | undefined, options: ExportOptions) =>
-      end(await exportEvent(eventNameOf(first, second), options, context)),
+      end(await exportEvent(eventNameOf(first, second, options.tenant), options, context)),
     );
 
   addWaitingCommands(events, context, end);
@@ -81,7 +83,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
     .addHelpText('after', ERASE_HELP)
     .action(async (first: string | undefined, second: string | undefined, options: EraseOptions) =>
-      end(await erase(eventNameOf(first, second), options, context)),
+      end(await erase(eventNameOf(first, second, options.tenant), options, context)),
     );
 }
 
@@ -139,4 +141,5 @@ ${EXIT_CODES}
 
 Examples:
   npx oncehook events erase stripe evt_1PqZ --reason 'contains a client secret'
-  npx oncehook events erase --tag cus_7 --reason 'deletion request 4711' --stack Webhooks`;
+  npx oncehook events erase --tag cus_7 --reason 'deletion request 4711' --stack Webhooks
+  npx oncehook events erase --tenant acme --inbox --reason 'account closed' --stack Webhooks`;

@@ -12,6 +12,7 @@
  *   next receives the event's original queue message.
  */
 import { withExpiry } from '../../lambda/core/history/history-record.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
 import { forDeadLetter } from '../../lambda/core/queue/wait-state.ts';
 import { epochMs } from '../../lambda/core/time.ts';
@@ -45,7 +46,12 @@ export function createRetry({ deployment }: HistoryServices, pace?: () => Promis
     if (obstacle !== undefined) return skipped(key, obstacle);
     await pace?.();
     const queue = await deployment.queue('events');
-    await queue.send({ body: encodeRetryMessage(key), attributes: {}, fifo: undefined, tenant: splitKey(key).source });
+    await queue.send({
+      body: encodeRetryMessage(key),
+      attributes: {},
+      fifo: undefined,
+      tenant: withoutTenant(splitKey(key).source),
+    });
     return { key, ok: true, message: 'queued for an extra attempt' };
   };
 }

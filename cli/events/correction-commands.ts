@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander';
 import { isRepairSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
+import { sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { changedMeanwhile } from '../inbox/clear.ts';
 import {
@@ -16,7 +17,7 @@ import { detailOf, type RecordedEvent, statusOf } from '../records/event-summary
 import { listRepairs } from '../records/find-repairs.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import { createIsSuperseded } from '../records/is-superseded.ts';
-import { asJsonLine, detailAsLines, nameOf } from '../records/report.ts';
+import { asJsonLine, detailAsLines, nameOf, withTenantField } from '../records/report.ts';
 import { requireStored } from '../records/show-event.ts';
 import { type AuditOptions, auditInfoOf, withAuditOptions } from '../toolkit/audit-options.ts';
 import { type AuditInfo, confirm } from '../toolkit/confirm.ts';
@@ -51,7 +52,9 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
     )
     .argument('<name>', "the repair's key in `repairs`")
     .argument('[ids...]', 'event IDs, to repair only those events')
-    .addOption(new Option('--stop', 'park every repair of this name that has not started').conflicts('resume'))
+    .addOption(
+      new Option('--stop', 'park every repair of this name that has not started, for all tenants').conflicts('resume'),
+    )
     .option('--resume', 'allow a stopped repair to run again')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', REPAIR_HELP)
@@ -68,9 +71,9 @@ export function addCorrectionCommands(events: Command, context: Context, end: (c
     .action(
       async (first: string | undefined, second: string | undefined, options: CorrectionOptions & AuditOptions) => {
         const decision = auditInfoOf(options, context);
-        const name = eventNameOf(first, second);
+        const name = eventNameOf(first, second, options.tenant);
         const isFiltered =
-          hasFilter(options) || (options.release ?? options.appliedAfter ?? options.appliedBefore) !== undefined;
+          hasFilter(options, name) || (options.release ?? options.appliedAfter ?? options.appliedBefore) !== undefined;
         if (isFiltered === (name !== undefined))
           throw new UserError('Select the events to replay with either an event ID or filters such as --release.');
         end(
@@ -97,13 +100,18 @@ async function replayMany(decision: AuditInfo, options: CorrectionOptions, conte
   const checks = { sources, isSuperseded: createIsSuperseded(services, context) };
   const selection = selectionOf(filter, (each) => selectReplayable(services, checks, each));
   const act = (event: RecordedEvent) => replaySelected(services, event, decision);
-  return runCorrection({ verb: 'Replay', selection, act, consequences: writesRepeat() }, opened, options, context);
+  return runCorrection(
+    { verb: 'Replay', selection, act, consequences: writesRepeat(filter.tenant) },
+    opened,
+    options,
+    context,
+  );
 }
 
-const writesRepeat = (): readonly string[] => [
+const writesRepeat = (tenant: string | undefined): readonly string[] => [
   'These events were APPLIED. Every write that they made will be made AGAIN, so a credit or an insert is doubled.',
   'Steps keep their idempotency keys and messages their IDs, so corrected ones are dropped as duplicates. A route gets a new Idempotency-Key, and every target of publish a new key.',
-  `A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: ${suggest('events repair --release RELEASE', 'NAME')}`,
+  `A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: ${suggest(`events repair${sourceFlags({ tenant })} --release RELEASE`, 'NAME')}`,
 ];
 
 async function replayOne(
@@ -125,7 +133,7 @@ async function replayOne(
   await confirm(terminal, `Replay ${nameOf(stored)}?`, options.yes === true);
   if (!(await replayEvent(services, event, stored, decision))) throw changedMeanwhile();
   const result = { kind: 'replayed', source, eventId, was: statusOf(event), ...decision };
-  terminal.print(options.json === true ? asJsonLine(result) : `${nameOf(stored)}  queued for replay`);
+  terminal.print(options.json === true ? asJsonLine(withTenantField(result)) : `${nameOf(stored)}  queued for replay`);
   return EXIT.done;
 }
 

@@ -2,6 +2,7 @@ import { type HistoryRecord, newRecord, TOMBSTONE_DAYS, withExpiry } from '../..
 import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { days, plus } from '../../lambda/core/time.ts';
+import { type SourceFilter, sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
@@ -14,7 +15,17 @@ import type { AuditInfo } from '../toolkit/confirm.ts';
 const ADD_IT_NOW = '. Add it now, because this tag selects nothing after the erasure';
 
 /** Where an event's data can remain after an erasure. */
-export const unerasableLocations = (isByTag: boolean, withInbox: boolean): readonly string[] => [
+export const unerasableLocations = (
+  isByTag: boolean,
+  withInbox: boolean,
+  whole: SourceFilter | undefined,
+): readonly string[] => [
+  ...(whole === undefined
+    ? []
+    : [
+        'events that arrive later. Remove the tenant from `findTenant` at least a minute before you erase',
+        `inbox rows of finished events that are not in history. Find them with: ${suggest(`inbox list --all${sourceFlags(whole)}`)}`,
+      ]),
   ...(isByTag
     ? ["events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs"]
     : []),
@@ -84,15 +95,20 @@ export async function eraseEvent(
  * Erases what handlers returned or threw from the inbox rows of the events and their messages. An unfinished row keeps
  * its steps, which would otherwise run again.
  *
+ * @param whole The tenant, if all of its messages are covered.
  * @returns how many rows were left as they are.
  */
-export async function eraseInboxData(services: HistoryServices, events: readonly KnownEvent[]): Promise<number> {
+export async function eraseInboxData(
+  services: HistoryServices,
+  events: readonly KnownEvent[],
+  whole: SourceFilter | undefined,
+): Promise<number> {
   const { inbox } = services;
   const discarded = new Set(events.flatMap((event) => (statusOf(event) === 'discarded' ? keysOf(event) : [])));
   const keys = new Set([
     ...events.flatMap(keysOf),
     ...events.flatMap((event) => summaryOf(event).messages ?? []).map(({ id }) => consumerKey(id)),
-    ...(await indexedKeysOf(services, events)),
+    ...(await indexedKeysOf(services, events, whole)),
   ]);
   let left = 0;
   for (const key of keys) {

@@ -1,6 +1,7 @@
 /** Shows what `events repair` and `events replay` understood and selected, before they ask. */
 
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
+import { forTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
 import { isExpectedError } from '../base/expected-error.ts';
@@ -104,8 +105,9 @@ export function explainSelection(
       terminal.note(
         `Period (UTC, inclusive): applied ${periodOf(appliedAfter, appliedBefore)}, received ${periodOf(from, to)}.`,
       );
+      if (filter.tenant !== undefined) terminal.note(`Tenant: only ${filter.tenant}.`);
       if (groups.size > 0) await printGroups();
-      if (repair !== undefined && !isUndo) await noteOtherRepairs(services, repair, sampled, terminal);
+      if (repair !== undefined && !isUndo) await noteOtherRepairs(services, repair, sampled, filter.tenant, terminal);
       if (!hasMatch && isNamed !== true) {
         await explainNoMatch(terminal);
         if (verb === 'Replay' && filter.release !== undefined)
@@ -129,6 +131,7 @@ async function noteOtherRepairs(
   services: HistoryServices,
   name: string,
   keys: readonly string[],
+  tenant: string | undefined,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
   const others = (await findRepairs(services, keys))
@@ -138,7 +141,7 @@ async function noteOtherRepairs(
   terminal.note(
     `Among the ${keys.length < MAX_SAMPLED ? '' : 'first '}${countOf(keys.length)} to repair, other repairs have run or are queued:`,
   );
-  for (const [source, repairs] of groupBy(others, (each) => each.source)) {
+  for (const [source, repairs] of groupBy(others, (each) => forTenant(withoutTenant(each.source), tenant))) {
     const applied = repairs.filter(({ status }) => status === 'processed').length;
     terminal.note(`  ${printable(source)}: ${applied} applied, ${repairs.length - applied} unfinished`);
   }

@@ -1,6 +1,9 @@
 /** `events retry --messages` and `events park --messages`: the preview, the confirmation and the output. */
+
+import { tenantFieldOf } from '../../lambda/core/inbox/tenant-keys.ts';
 import { groupBy } from '../base/group-by.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
+import { sourceFlags, splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { asJsonLine } from '../records/report.ts';
 import { describeError, shownStatus } from '../records/shown-status.ts';
@@ -8,6 +11,7 @@ import type { UnfinishedMessage } from '../records/unfinished-messages.ts';
 import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { createTenantCounts } from '../toolkit/tenant-counts.ts';
 import { type BulkOptions, createPrintResult } from './bulk.ts';
 import { inOrderOf, type MessageAction, type MessageCommand, skipOfMessage } from './control-messages.ts';
 
@@ -22,7 +26,8 @@ const TEXTS = {
   park: {
     verb: 'Park',
     kind: 'parked',
-    next: () => `To redrive or discard them, see: ${suggest('dlq list --queue outbox')}`,
+    next: (tenant: string | undefined) =>
+      `To redrive or discard them, see: ${suggest(`dlq list --queue outbox${sourceFlags({ tenant })}`)}`,
   },
 };
 
@@ -38,7 +43,7 @@ export async function actOnMessages(
   command: MessageCommand,
   messages: readonly UnfinishedMessage[],
   act: MessageAction,
-  { limit, rate, json, yes }: BulkOptions,
+  { limit, rate, json, yes, tag, ...filter }: BulkOptions,
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, clock } = context;
@@ -52,6 +57,11 @@ export async function actOnMessages(
   preview(terminal, chosen, messageAsLine);
   for (const [why, { length }] of groupBy(skips, (skip) => skip.why))
     terminal.note(`Skipping ${countOf(length)}: ${why}`);
+  if (tag !== undefined)
+    createTenantCounts(
+      'message',
+      chosen.map(({ id }) => id),
+    ).print(terminal);
   terminal.note(`${countOf(chosen.length)} to ${command}.`);
   if (chosen.length === 0) return isComplete ? EXIT.done : EXIT.unexpected;
   await confirm(terminal, `${verb} ${countOf(chosen.length)}?`, yes === true);
@@ -65,7 +75,7 @@ export async function actOnMessages(
       const skip = await act(each);
       const { id, topic } = each;
       const message = skip === undefined ? kind : `skipped: ${skip.why}`;
-      const line = { kind: skip === undefined ? kind : 'skipped', id, topic, message };
+      const line = { kind: skip === undefined ? kind : 'skipped', id, ...tenantFieldOf(id), topic, message };
       print(skip === undefined, json === true ? asJsonLine(line) : printable(`${shellWord(id)}  ${message}`));
       if (skip === undefined) {
         done += 1;
@@ -74,6 +84,6 @@ export async function actOnMessages(
     }
     return started === chosen.length ? 'finished' : 'interrupted';
   });
-  if (done > 0) terminal.note(next());
+  if (done > 0) terminal.note(next(splitSourceFilter(filter).tenant));
   return result === 'finished' && isComplete ? EXIT.done : EXIT.unexpected;
 }

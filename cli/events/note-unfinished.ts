@@ -2,6 +2,7 @@
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
+import { type SourceFilter, sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
@@ -9,19 +10,20 @@ import { countOf, nameOf } from '../records/report.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
 import { findMessagesOf, type UnfinishedMessage } from '../records/unfinished-messages.ts';
 import { preview } from '../toolkit/bulk.ts';
+import { wholeTenantOf } from './select-erasable.ts';
 import { readForNote } from './select-messages.ts';
 
 /** An event in these statuses has not failed, so it cannot be parked. */
 const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
 const UNFINISHED: readonly EventStatus[] = [...UNPARKABLE, 'failed', 'parked'];
 
-/** Counts the events with the filter's tag that `events park` cannot stop. Without a tag, that would read all history. */
+/** Counts the events of a tag or tenant that `events park` cannot stop. For other filters, that would read every event. */
 export async function noteUnparkable(
   services: HistoryServices,
   filter: EventFilter,
   terminal: Terminal,
 ): Promise<void> {
-  if (filter.tag === undefined) return;
+  if ((filter.tag ?? filter.tenant) === undefined) return;
   let count = 0;
   for await (const { events } of searchHistory(services, filter))
     count += events.filter((event) => UNPARKABLE.includes(statusOf(event))).length;
@@ -33,45 +35,63 @@ export async function noteUnparkable(
 export async function noteUnfinished(
   services: HistoryServices,
   events: readonly KnownEvent[],
-  tag: string | undefined,
+  filter: EventFilter,
   terminal: Terminal,
 ): Promise<readonly UnfinishedMessage[]> {
   const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
+  const whole = wholeTenantOf(filter);
+  const byTag = filter.tag === undefined ? undefined : `${sourceFlags(filter)} --tag ${shellWord(filter.tag)}`;
+  const selection = whole === undefined ? byTag : sourceFlags(whole);
   const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
   if (unapplied.length > 0) {
     terminal.note(
       `Not applied yet: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
     );
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
+    if (whole !== undefined) {
+      terminal.note(`First, stop them with: ${suggest(`events park${selection}`)}`);
+      terminal.note(`Then delete them with: ${suggest(`dlq discard${selection} --stop-replays --reason TEXT`)}`);
+    }
   }
 
-  const messages = await readForNote(services, () => findMessagesOf(services, events), terminal);
+  const messages = await readForNote(services, () => findMessagesOf(services, events, whole), terminal);
   if (messages.length === 0) return [];
   terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
-  const byTag = tag === undefined ? undefined : `--tag ${shellWord(tag)}`;
   const park =
-    byTag === undefined
+    selection === undefined
       ? suggest('events park --messages', 'SOURCE', 'ID')
-      : suggest(`events park --messages ${byTag}`);
+      : suggest(`events park --messages${selection}`);
   terminal.note(printable(`First, stop them with: ${park}`));
   terminal.note(
-    printable(`Then delete them with: ${suggest(`dlq discard --queue outbox ${byTag ?? '--id ID'} --reason TEXT`)}`),
+    printable(
+      `Then delete them with: ${suggest(`dlq discard --queue outbox${selection ?? ' --id ID'} --reason TEXT`)}`,
+    ),
   );
   return messages;
 }
 
-/** Ends an erasure that has left messages unfinished. Its commands name each event, because the tags are gone. */
+/** Ends an erasure that has left messages unfinished. Unless they can name a tenant, its commands name each event, because the tags are gone. */
 export function noteStillUnfinished(
   messages: readonly UnfinishedMessage[],
   { reason, inbox }: { readonly reason: string; readonly inbox?: true },
+  whole: SourceFilter | undefined,
   terminal: Terminal,
 ): void {
   if (messages.length === 0) return;
   terminal.note(
-    `Warning: erasing did not stop or delete ${plural(messages.length, 'outbox message')}, and --tag no longer selects the events. Run these commands:`,
+    `Warning: erasing did not stop or delete ${plural(messages.length, 'outbox message')}${whole === undefined ? ', and --tag no longer selects the events' : ''}. Run these commands:`,
   );
   const why = `--reason ${shellWord(reason)}`;
+  if (whole !== undefined) {
+    const commands = [
+      'events park --messages',
+      'dlq discard --queue outbox',
+      ...(inbox === true ? ['events erase --inbox'] : []),
+    ];
+    for (const command of commands) terminal.note(printable(`  ${suggest(`${command}${sourceFlags(whole)} ${why}`)}`));
+    return;
+  }
   const keys = new Set(messages.map(({ id }) => eventOfMessage(id)).filter((key) => key !== ''));
   const events = [...keys].map(splitKey);
   const commands = [

@@ -1,10 +1,12 @@
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { sourceFlags } from '../base/source-filter.ts';
 import { listParkedMessages, noteOtherQueues } from '../dlq/parked-messages.ts';
 import { effectsAsLines, readEffects } from '../records/effects.ts';
 import { type EventName, requireNamedEvent } from '../records/event-arguments.ts';
@@ -13,14 +15,16 @@ import { detailOf } from '../records/event-summary.ts';
 import { type InspectedEvent, inspectEvent } from '../records/inspect-event.ts';
 import { listEvents } from '../records/list-events.ts';
 import { withParkedWebhooks } from '../records/parked-webhooks.ts';
-import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from '../records/report.ts';
 import {
-  payloadOf,
-  readResponseBodies,
-  requireEvent,
-  requireEventOfAnySource,
-  requireStored,
-} from '../records/show-event.ts';
+  asJsonLine,
+  countOf,
+  detailAsLines,
+  EVENTS_HEADER,
+  eventAsJson,
+  summaryAsLine,
+  withTenantField,
+} from '../records/report.ts';
+import { payloadOf, readResponseBodies, requireStored } from '../records/show-event.ts';
 import { newestFirst } from '../records/shown-time.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
@@ -41,7 +45,10 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   do {
     const page = await listEvents(services, { ...filter, cursor, limit: options.limit - listed });
     if (listed === 0 && page.events.length > 0 && options.json !== true) terminal.print(EVENTS_HEADER);
-    const lines = options.json === true ? page.events.map(asJsonLine) : newestFirst(page.events).map(summaryAsLine);
+    const lines =
+      options.json === true
+        ? page.events.map(eventAsJson).map(asJsonLine)
+        : newestFirst(page.events).map(summaryAsLine);
     for (const line of lines) terminal.print(line);
     listed += page.events.length;
     cursor = page.cursor;
@@ -54,23 +61,16 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
 }
 
 export interface ShowOptions extends TargetOptions {
+  readonly tenant?: string;
   readonly body?: true;
   readonly responses?: true;
   readonly effects?: true;
 }
 
-/** @param source `undefined` searches every source. */
-export async function show(
-  source: string | undefined,
-  id: string,
-  options: ShowOptions,
-  context: Context,
-): Promise<ExitCode> {
+export async function show(name: EventName, options: ShowOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const services = await openEventServices(await openTarget(options, context), clock);
-  const event = await (source === undefined
-    ? requireEventOfAnySource(services, id)
-    : requireEvent(services, source, id));
+  const event = await requireNamedEvent(services, name);
   if (options.body === true) {
     const { bytes, itemIndex } = await payloadOf(await requireStored(services, event));
     if (typeof itemIndex === 'number') terminal.note(`The event is entry ${itemIndex} of this batch, counting from 0.`);
@@ -94,7 +94,7 @@ export async function show(
   const effects = options.effects === true ? await readEffects(services, event) : undefined;
   const lines =
     options.json === true
-      ? [asJsonLine({ ...detail, responseBodies, effects })]
+      ? [asJsonLine({ ...eventAsJson(detail), responseBodies, effects })]
       : [...detailAsLines(detail, responseBodies), ...(effects === undefined ? [] : effectsAsLines(detail, effects))];
   for (const line of lines) terminal.print(line);
   if (services.history === undefined) terminal.note(HISTORY_IS_OFF);
@@ -102,6 +102,7 @@ export async function show(
 }
 
 export interface ExportOptions extends TargetOptions {
+  readonly tenant?: string;
   readonly output?: string;
 }
 
@@ -124,10 +125,12 @@ export async function exportEvent(name: EventName, options: ExportOptions, conte
     return EXIT.done;
   }
   await context.writeNewFile(file, fixture);
-  terminal.print(options.json === true ? asJsonLine({ kind: 'exported', source, eventId, file }) : printable(file));
+  const result = withTenantField({ kind: 'exported', source, eventId, file });
+  terminal.print(options.json === true ? asJsonLine(result) : printable(file));
+  const target = `${result.source}${sourceFlags({ tenant: result.tenant })}`;
   terminal.note(
     received === undefined
-      ? printable(`To send it to the local emulator: npx oncehook send ${source} --file ${shellWord(file)}`)
+      ? printable(`To send it to the local emulator: npx oncehook send ${target} --file ${shellWord(file)}`)
       : "To run it locally, pass the file's contents to testReceiver's send().",
   );
   terminal.note('The file contains the real payload. Remove personal data before you commit it.');
@@ -140,5 +143,6 @@ export async function exportEvent(name: EventName, options: ExportOptions, conte
  */
 function fileNameOf(source: string, eventId: string): string {
   const safe = eventId.replaceAll(/[^\w-]/g, '_').slice(0, 100);
-  return `${source}-${safe}${safe === eventId ? '' : `-${sha256Hex(eventId).slice(0, 8)}`}.json`;
+  const prefix = Object.values(splitTenant(source)).join('-');
+  return `${prefix}-${safe}${safe === eventId ? '' : `-${sha256Hex(eventId).slice(0, 8)}`}.json`;
 }

@@ -1,16 +1,19 @@
 /** Runs `events repair`. */
 import type { Sources } from '../../lambda/authoring/source.ts';
+import { forTenant, tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
-import { requireNamedEvent } from '../records/event-arguments.ts';
+import { eventNameOf, requireNamedEvent } from '../records/event-arguments.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, summaryOf } from '../records/event-summary.ts';
 import { repairSourcesOf } from '../records/find-repairs.ts';
 import { countOf, nameOf } from '../records/report.ts';
+import type { EventFilter } from '../records/search-history.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
+import { hasTenants, NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
 import { type BulkPlan, selectionOf } from './bulk.ts';
 import { hasFilter } from './filter-options.ts';
 import { createQueueRepair, type Repair, type Repairable } from './repair.ts';
@@ -18,7 +21,7 @@ import { type CorrectionOptions, openCorrection, runCorrection } from './run-cor
 import { NO_PAYLOAD, requireApplicationFilter } from './select-applied.ts';
 import { selectNamed, selectRepairable } from './select-repairable.ts';
 import { isSettled } from './select-repaired.ts';
-import { canStopRepairs, requireNotStopped, resumeRepair, stopRepair } from './stop-repair.ts';
+import { canStopRepairs, everyTenant, requireNotStopped, resumeRepair, stopRepair } from './stop-repair.ts';
 
 export interface RepairOptions extends CorrectionOptions {
   readonly stop?: true;
@@ -50,7 +53,7 @@ async function queueRepairs(
   context: Context,
 ): Promise<ExitCode> {
   const isNamed = ids.length > 0;
-  const earlier = isRepairSource(options.source ?? '') ? options.source : undefined;
+  const earlier = isRepairSource(options.source ?? '') ? splitSourceFilter(options).source : undefined;
   if (earlier === undefined && options.source?.startsWith('repair:'))
     throw new UserError('The source of a repair has the form repair:NAME:SOURCE. Nothing was changed.');
   if (!isNamed && earlier === undefined) requireApplicationFilter(options);
@@ -60,13 +63,15 @@ async function queueRepairs(
   await requireNotStopped(services, name);
   if (earlier !== undefined) {
     await requireEarlierRepair(services, earlier, name);
-    if (!(await isSettled(services, earlier, context.terminal))) return EXIT.unexpected;
+    if (!(await isSettled(services, forTenant(earlier, filter.tenant), context.terminal))) return EXIT.unexpected;
   }
 
-  const named = await findNamed(services, ids, filter.source);
+  const named = await findNamed(services, ids, filter, opened.sources);
+  // Named events have at most one tenant, which their source may have given.
+  const tenant = filter.tenant ?? tenantOfKey(named[0]?.record.key ?? '');
   const selection = isNamed
     ? async function* () {
-        yield* await selectNamed(services, deployed, named, filter);
+        yield* await selectNamed(services, deployed, named, { ...filter, tenant });
       }
     : selectionOf(filter, (each) => selectRepairable(services, deployed, each));
   const queueRepair = createQueueRepair(services, deployed);
@@ -75,7 +80,7 @@ async function queueRepairs(
     return queueRepair(event);
   };
   const howToStop = (await canStopRepairs(services))
-    ? `Queued repairs run even if this command ends. To stop them, run: ${suggest('events repair --stop', name)}`
+    ? `Queued repairs run even if this command ends. To stop them${everyTenant({ tenant })}, run: ${suggest('events repair --stop', name)}`
     : 'Queued repairs cannot be stopped, because an earlier release deployed this stack.';
   const startsAt =
     earlier === undefined ? undefined : await (await services.deployment.sequences()).repairFirstRunAt(earlier);
@@ -134,14 +139,20 @@ async function requireEarlierRepair(services: HistoryServices, source: string, n
 async function findNamed(
   services: HistoryServices,
   words: readonly string[],
-  given: string | undefined,
+  { source: given, tenant }: EventFilter,
+  sources: Sources | undefined,
 ): Promise<readonly RecordedEvent[]> {
   const [first = '', ...rest] = words;
+  const plain = hasTenants(sources, withoutTenant(first)) ? withoutTenant(first) : first;
   const hasSource =
-    rest.length > 0 && (given === undefined ? services.deployment.sourceNames : [given]).includes(first);
+    rest.length > 0 && (given === undefined ? services.deployment.sourceNames : [given]).includes(plain);
+  const source = hasSource ? first : given;
   const events = new Map<string, RecordedEvent>();
   for (const id of hasSource ? rest : words) {
-    const event = await requireNamedEvent(services, { source: hasSource ? first : given, id });
+    const event = await requireNamedEvent(
+      services,
+      source === undefined ? { source, tenant, id } : eventNameOf(source, id, tenant),
+    );
     if (event.record === undefined)
       throw new UserError(`${nameOf(summaryOf(event))} cannot be repaired: ${NO_PAYLOAD.why}.`);
     events.set(event.record.key, event);

@@ -1,6 +1,7 @@
 /** Counts the repairs of one name by their state. */
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { plural } from '../base/printable.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, statusOf } from '../records/event-summary.ts';
@@ -20,7 +21,7 @@ export interface RepairProgress {
 }
 
 /**
- * @param sources The pseudo-sources of the repair.
+ * @param sources The pseudo-sources of the repair. One that includes a tenant counts only that tenant's repairs.
  * @param isExhaustive Also reads the index before the oldest event for which the repair is known to have been queued.
  * That finds the repairs that the CLI of release 0.4.0 added later, because it does not record that time.
  */
@@ -32,7 +33,7 @@ export async function readProgress(
   const sequences = await services.deployment.sequences();
   const counts = { applied: 0, messages: 0, running: 0, possiblyApplied: 0, waiting: 0, parked: 0 };
   for (const source of sources) {
-    const from = isExhaustive ? undefined : await sequences.oldestRepairedAt(source);
+    const from = isExhaustive ? undefined : await sequences.oldestRepairedAt(withoutTenant(source));
     const search = { source, from, isByReceipt: true, pageSize: MAX_PAGE_SIZE } as const;
     for await (const { events } of searchHistory(services, search)) {
       for (const repair of events) {

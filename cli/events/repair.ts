@@ -11,6 +11,7 @@ import type { Sources } from '../../lambda/authoring/source.ts';
 import { type HistoryRecord, hasExpired, newRecord, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { once } from '../../lambda/core/once.ts';
 import { correctedToken, originalSource, repairKey, repairSource, toRepairEnvelope } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
@@ -75,9 +76,11 @@ export function createQueueRepair(
     });
     const body = await history.toMessage(envelope);
     await register();
-    if (record.receivedAt < (oldest.get(envelope.source) ?? Number.POSITIVE_INFINITY)) {
-      await (await deployment.sequences()).noteRepaired(envelope.source, record.receivedAt);
-      oldest.set(envelope.source, record.receivedAt);
+    // One item lists all repairs, so it must not grow with the number of tenants.
+    const source = withoutTenant(envelope.source);
+    if (record.receivedAt < (oldest.get(source) ?? Number.POSITIVE_INFINITY)) {
+      await (await deployment.sequences()).noteRepaired(source, record.receivedAt);
+      oldest.set(source, record.receivedAt);
     }
     const now = clock.now();
     const seen = repair?.record ?? {
@@ -88,7 +91,7 @@ export function createQueueRepair(
     const changes = { state: 'queued', redrivenAt: now, discarded: undefined, sent: undefined } as const;
     const queued = await saveOverExpired(history, withExpiry({ ...seen, ...changes }, now), now);
     if (queued === undefined) return undefined;
-    await (await deployment.queue('events')).send({ body, attributes: {}, fifo: undefined, tenant: envelope.source });
+    await (await deployment.queue('events')).send({ body, attributes: {}, fifo: undefined, tenant: source });
     // If a worker has changed the record already, this writes nothing, and the inbox row takes the place of the mark.
     await history.save({ ...queued, sent: { at: now, clearedAt: repair && lastClearOf(repair) } });
     return result;

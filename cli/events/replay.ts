@@ -6,6 +6,7 @@
 
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { FOR_REPLAY } from '../../lambda/core/queue/wait-state.ts';
 import { type EpochMs, epochMs, toIso } from '../../lambda/core/time.ts';
@@ -114,7 +115,7 @@ export async function replayEvent(
     if (entry === undefined) return false;
     clearedAt = epochMs(Date.parse(entry.at));
   }
-  await queue.send({ body, attributes: {}, fifo: undefined, tenant: stored.source });
+  await queue.send({ body, attributes: {}, fifo: undefined, tenant: withoutTenant(stored.source) });
   const at = clock.now();
   if (record !== undefined) await markQueued(history, { ...record, sent: { at, clearedAt } }, at);
   return true;

@@ -40,9 +40,13 @@ export async function runCorrection<Event extends RecordedEvent>(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal } = context;
+  const { source, tenant } = watched.filter;
   const unrecorded = [...(sources?.values() ?? [])].filter(
-    ({ name, history }) =>
-      history === false && plan.isNamed !== true && name === originalSource(options.source ?? name),
+    ({ name, history, findTenant }) =>
+      history === false &&
+      plan.isNamed !== true &&
+      name === originalSource(source ?? name) &&
+      (tenant === undefined || findTenant !== undefined),
   );
   for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
   if (isStopped(await (await services.deployment.worker()).state()))

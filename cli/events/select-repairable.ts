@@ -1,8 +1,10 @@
 /** Selects the events of `events repair`: by their application, by their IDs, or by an earlier repair. */
 import { withRepairs } from '../../lambda/authoring/repairs.ts';
+import { forTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource, repairKey, repairSource } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../records/event-summary.ts';
@@ -26,7 +28,9 @@ export async function* selectRepairable(
   const otherType = { why: OTHER_TYPE, isExpected: true, countsAs: 'left out' } as const;
   for await (const page of (isOfRepair(filter) ? selectRepaired : selectApplied)(services, filter)) {
     const events = page.filter(
-      (event) => repair.sources.has(eventOf(event).source) && (event.inbox !== undefined || handles(repair, event)),
+      (event) =>
+        repair.sources.has(withoutTenant(eventOf(event).source)) &&
+        (event.inbox !== undefined || handles(repair, event)),
     );
     for (const { event, skip } of await judge(services, repair, events, filter))
       yield { event, skip: handles(repair, event) ? skip : otherType };
@@ -74,25 +78,33 @@ async function judge(
   return candidates.map(({ event, skip }) => {
     const repair = repairs.get(keyOf(event));
     const ofPayload = hasPayload(event) ? undefined : NO_PAYLOAD;
-    const ofRepair = skipOfRepair(event, repair, services.clock.now());
+    const ofRepair = skipOfRepair(event, repair, filter, services.clock.now());
     return { event: { ...event, repair }, skip: ofRepair ?? skip ?? ofPayload };
   });
 }
 
-function skipOfRepair(event: RecordedEvent, repair: KnownEvent | undefined, now: EpochMs): Skip | undefined {
+function skipOfRepair(
+  event: RecordedEvent,
+  repair: KnownEvent | undefined,
+  { tenant }: EventFilter,
+  now: EpochMs,
+): Skip | undefined {
   if (repair === undefined || isClearedForRerun(repair)) return undefined;
-  const { status, source, parkReason } = summaryOf(repair);
+  const { status, source: own, parkReason } = summaryOf(repair);
+  // Each different reason is a line of the preview, so it names a tenant only if the operator did.
+  const source = forTenant(withoutTenant(own), tenant);
   switch (status) {
     case 'processed':
       return { why: 'already repaired', isExpected: true, countsAs: 'done' };
     case 'discarded': {
-      const why = `the repair was discarded. To allow one again: ${suggest('inbox clear --reason TEXT', source, 'ID')}`;
+      const clear = suggest('inbox clear --reason TEXT', source === own ? own : forTenant(source, 'TENANT'), 'ID');
+      const why = `the repair was discarded. To allow one again: ${clear}`;
       return { why, isExpected: true, countsAs: 'left out' };
     }
     case 'parked':
       return parkReason === 'stopped'
         ? { why: `the repair was stopped. To run it: ${suggestRedriveStopped(source)}` }
-        : { why: `the repair is parked. See why with: ${suggest('dlq list')}` };
+        : { why: `the repair is parked. See why with: ${suggest(`dlq list${sourceFlags({ tenant })}`)}` };
     default:
       if (isWaitingInQueue(repair, now))
         return { why: 'the repair is already queued', isExpected: true, earlierResult: repairQueued(event) };

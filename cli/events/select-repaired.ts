@@ -6,6 +6,7 @@
  */
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import type { Terminal } from '../base/ports.ts';
 import { suggest } from '../base/suggest.ts';
@@ -27,7 +28,11 @@ const REPLAYED: Skip = {
   why: 'cleared or replayed after that repair. Check the writes, and name each event that still needs the new repair by ID, without --source',
 };
 
-/** Whether the set of applied repairs is known, and cannot grow. If not, it prints why. */
+/**
+ * Whether the set of applied repairs is known, and cannot grow. If not, it prints why.
+ *
+ * @param source With a tenant, the other tenants' repairs do not count.
+ */
 export async function isSettled(
   services: HistoryServices,
   source: string,
@@ -39,9 +44,14 @@ export async function isSettled(
   const isStopped = stop !== undefined && (await canStopRepairs(services));
   const progress = await readProgress(services, [source], true);
   const { running, possiblyApplied, waiting, parked } = progress;
-  terminal.note(`The repair ${name}: ${describeProgress(progress)}`);
+  const { tenant } = splitTenant(source);
+  terminal.note(
+    `The repair ${name}${tenant === undefined ? '' : `, for the tenant ${tenant}`}: ${describeProgress(progress)}`,
+  );
   if (!isStopped && running + possiblyApplied + waiting + parked > 0)
-    terminal.note(`More events may still get it. First run: ${suggest('events repair --stop', name)}`);
+    terminal.note(
+      `More events may still get it. First ${tenant === undefined ? 'run' : 'stop it for every tenant'}: ${suggest('events repair --stop', name)}`,
+    );
   else if (running > 0)
     terminal.note(
       'A running attempt may still commit. Try again when it has ended or, after a crash, has been retried.',

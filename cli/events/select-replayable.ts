@@ -1,8 +1,10 @@
 /** Selects the events of a replay with filters. */
 import type { Sources } from '../../lambda/authoring/source.ts';
+import { withTenants } from '../../lambda/authoring/tenant-sources.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type RecordedEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
@@ -30,7 +32,7 @@ export async function* selectReplayable(
   async function skipOf(event: RecordedEvent, repaired: ReadonlySet<string>): Promise<Skip | undefined> {
     const { record, inbox } = event;
     const { source: name } = splitKey(record.key);
-    const source = sources?.get(name);
+    const source = sources && withTenants(sources).get(name);
     if (inbox === undefined) return NOT_CHECKED;
     if (wasReplayed(event, filter)) return { why: 'already replayed', isExpected: true, countsAs: 'done' };
     // A cleared event is unfinished, so it is queued even if it has a repair or will be superseded.
@@ -41,7 +43,10 @@ export async function* selectReplayable(
     if (ofStep !== undefined) return ofStep;
     if (statusOf(event) === 'discarded')
       return { why: 'the replay was discarded', isExpected: true, countsAs: 'left out' };
-    if (statusOf(event) === 'parked') return { why: `the replay is parked. See why with: ${suggest('dlq list')}` };
+    if (statusOf(event) === 'parked')
+      return {
+        why: `the replay is parked. See why with: ${suggest(`dlq list${sourceFlags({ tenant: filter.tenant })}`)}`,
+      };
     if (!isProcessed && inbox.row.status !== 'cleared')
       return { why: 'the replay is running, or waiting for a retry', isExpected: true };
     if (isWaitingInQueue(event, services.clock.now()))

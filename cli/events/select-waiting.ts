@@ -2,6 +2,7 @@
 import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
 import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { ifJson } from '../base/invocation.ts';
+import { matchesSource } from '../base/source-filter.ts';
 import { suggestRedrive } from '../inbox/clear.ts';
 import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, splitKey, statusOf, summaryOf } from '../records/event-summary.ts';
@@ -33,7 +34,10 @@ export async function* selectWaiting(services: HistoryServices, given: EventFilt
   }
 
   for await (const page of inbox.attentionPages('failed')) {
-    const keys = page.filter((key) => !isOwnSource(splitKey(key).source) && !earlierKeys.has(key));
+    const keys = page.filter(
+      (key) =>
+        !isOwnSource(splitKey(key).source) && !earlierKeys.has(key) && matchesSource(key, { tenant: given.tenant }),
+    );
     const records = await history.readMany(keys);
     const others = keys.filter((key) => records.get(key)?.state !== 'queued');
     for (const [key, listed] of others.length === 0 ? [] : await inbox.readMany(others)) {

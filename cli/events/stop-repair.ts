@@ -1,8 +1,11 @@
 /** `events repair --stop` and `--resume`. `lambda/process/check-repair.ts` describes how the worker obeys the switch. */
+
+import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { plural, printable } from '../base/printable.ts';
+import { type SourceFilter, sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { requireControl } from '../pause/require-control.ts';
 import type { HistoryServices } from '../records/event-services.ts';
@@ -31,6 +34,13 @@ export async function requireNotStopped({ deployment }: HistoryServices, name: s
   );
 }
 
+/** A stop is urgent, so this accepts a selection that other commands would refuse. */
+const tenantOf = ({ source = '', tenant }: SourceFilter): string | undefined => tenant ?? splitTenant(source).tenant;
+
+/** Follows a verb such as `stop`, so that the switch does not seem to belong to the tenant that was selected. */
+export const everyTenant = (filter: SourceFilter): string =>
+  tenantOf(filter) === undefined ? '' : ' for every tenant';
+
 /** The command that redrives the repairs of a pseudo-source that were parked while it was stopped. */
 export const suggestRedriveStopped = (source: string): string =>
   suggest(`dlq redrive --source ${source} --because stopped`);
@@ -46,7 +56,7 @@ export async function stopRepair(name: string, options: BulkOptions, context: Co
     at: toIso(clock.now()),
   });
   // Counting takes long in a large history.
-  (options.json === true ? terminal.note : terminal.print)(`The repair ${name} is stopped.`);
+  (options.json === true ? terminal.note : terminal.print)(`The repair ${name} is stopped${everyTenant(options)}.`);
 
   const sources = await sourcesOf(services, name);
   const progress = await readProgress(services, sources);
@@ -56,14 +66,19 @@ export async function stopRepair(name: string, options: BulkOptions, context: Co
   if (progress.running > 0)
     terminal.note('A running attempt may still commit. Run this command again to see the result.');
   if (progress.waiting > 0) terminal.note('Each waiting repair is parked as stopped when it is due.');
-  for (const source of sources) {
-    if (progress.messages > 0)
+  // The other tenants' repairs may be correct, so the suggested commands keep the tenant.
+  const tenant = tenantOf(options);
+  const selected = sources.map((source) => forTenant(source, tenant));
+  const own = tenant === undefined ? progress : await readProgress(services, selected);
+  if (tenant !== undefined) terminal.note(`Of these, the tenant ${printable(tenant)} has: ${describeProgress(own)}`);
+  for (const source of selected) {
+    if (own.messages > 0)
       terminal.note(
-        `To hold the messages that are not consumed yet: ${suggest(`events park --messages --source ${source}`)}`,
+        `To hold the messages that are not consumed yet: ${suggest(`events park --messages${sourceFlags({ source })}`)}`,
       );
-    if (progress.applied + progress.running + progress.possiblyApplied > 0)
+    if (own.applied + own.running + own.possiblyApplied > 0)
       terminal.note(
-        `Applied repairs stay. To undo them, deploy another repair, and run: ${suggest(`events repair --source ${source}`, 'NAME')}`,
+        `Applied repairs stay. To undo them, deploy another repair, and run: ${suggest(`events repair${sourceFlags({ source })}`, 'NAME')}`,
       );
   }
 }

@@ -29,6 +29,7 @@ import { actOnMessages } from './message-commands.ts';
 import { noteUnparkable } from './note-unfinished.ts';
 import { noteLeftOut, type Subject, selectMessages } from './select-messages.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
+import { everyTenant } from './stop-repair.ts';
 import { watchFilter } from './watch-filter.ts';
 
 interface WaitingOptions extends FilterOptions, BulkOptions {
@@ -60,7 +61,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE)
     .addHelpText('after', RETRY_HELP)
     .action(async (first: Argument, second: Argument, options: WaitingOptions) => {
-      const name = eventNameOf(first, second);
+      const name = eventNameOf(first, second, options.tenant);
       const opened = await open('retry', name, options, context);
       if (options.messages === true)
         return end(await controlMessages('retry', createRetryMessage(opened), opened, name, options, context));
@@ -90,7 +91,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
       ) => {
         const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
         requireAuditInfo(decision);
-        const name = eventNameOf(first, second);
+        const name = eventNameOf(first, second, options.tenant);
         const opened = await open('park', name, options, context);
         if (options.messages === true)
           return end(
@@ -101,7 +102,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         const repair = repairNameOf(options.source ?? '');
         if (repair !== undefined)
           context.terminal.note(
-            `This misses the repairs that have had no attempt. To stop all: ${suggest('events repair --stop', repair)}`,
+            `This misses the repairs that have had no attempt. To stop all${everyTenant(options)}: ${suggest('events repair --stop', repair)}`,
           );
         const act = createPark(services, decision);
         // A missed event may have been in the middle of an attempt, and can fail again.
@@ -119,7 +120,7 @@ async function open(
   options: WaitingOptions,
   context: Context,
 ): Promise<EventServices> {
-  if ((name !== undefined) === (hasFilter(options) || options.all === true)) {
+  if ((name !== undefined) === (hasFilter(options, name) || options.all === true)) {
     throw new UserError(`Select the events to ${command} with either an event ID, filters such as --source, or --all.`);
   }
   return openEventServices(await openTarget(options, context), context.clock);
@@ -139,7 +140,7 @@ async function controlMessages(
       ? { filter: await filterOf(options, services, context.terminal) }
       : { event: await requireNamedEvent(services, name) };
   const messages = await selectMessages(command, services, subject, context.terminal);
-  return actOnMessages(command, messages, act, options, context);
+  return actOnMessages(command, messages, act, { ...options, tenant: name?.tenant ?? options.tenant }, context);
 }
 
 async function select(

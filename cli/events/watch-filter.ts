@@ -1,3 +1,4 @@
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { createSeenValues } from '../base/seen-values.ts';
@@ -16,18 +17,19 @@ export interface WatchedFilter {
 export interface WatchOptions {
   /** The status of the events that the command acts on. @default every status */
   readonly status?: EventStatus;
-  /** Keeps the tags of other events, which identify customers, out of the output. */
-  readonly hidesTags?: true;
+  /** Keeps the tags and tenants of other events, which identify customers, out of the output. */
+  readonly hidesCustomers?: true;
 }
 
 /** Prepares the explanation that a command prints if its filter selects no event. */
 export function watchFilter(
   services: HistoryServices,
   filter: EventFilter,
-  { status, hidesTags }: WatchOptions = {},
+  { status, hidesCustomers }: WatchOptions = {},
 ): WatchedFilter {
   const seen = createSeenValues(status === undefined ? 'event' : `${status} event`, {
     source: filter.source,
+    tenant: filter.tenant,
     type: filter.type,
     status: status === undefined ? filter.status : undefined,
     'message status': filter.messageStatus,
@@ -41,11 +43,12 @@ export function watchFilter(
     if (status !== undefined && statusOf(event) !== status) return;
     const { record, inbox } = event;
     const { key, receivedAt } = record === undefined ? inbox.row : record;
+    const { source, tenant } = splitTenant(splitKey(key).source);
     seen.add({
-      source: splitKey(key).source,
+      source,
       type: shownType(typeOf(event)),
       status: statusOf(event),
-      ...(hidesTags === undefined && { tag: record?.tags }),
+      ...(hidesCustomers === undefined && { tenant, tag: record?.tags }),
       release: inbox?.row.application?.release,
       'time of receipt': receivedAt,
       'time of application': inbox?.row.application?.at,

@@ -5,6 +5,8 @@ import { type HistoryServices, openEventServices, requireHistory } from '../reco
 import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../records/event-summary.ts';
 import { isOrdered } from '../records/is-ordered.ts';
 import { countOf } from '../records/report.ts';
+import type { EventFilter } from '../records/search-history.ts';
+import { indexedKeysOf } from '../records/unfinished-messages.ts';
 import { type AuditOptions, auditInfoOf } from '../toolkit/audit-options.ts';
 import { preview } from '../toolkit/bulk.ts';
 import { confirm } from '../toolkit/confirm.ts';
@@ -12,12 +14,13 @@ import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
+import { createTenantCounts } from '../toolkit/tenant-counts.ts';
 import { backfillEvent, planBackfill } from './backfill.ts';
 import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLine, selectionOf } from './bulk.ts';
 import { eraseEvent, eraseInboxData, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
 import { noteStillUnfinished, noteUnfinished } from './note-unfinished.ts';
-import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
+import { findMatching, findNamed, wholeTenantOf, withTheirRepairs } from './select-erasable.ts';
 import { watchFilter } from './watch-filter.ts';
 
 export type BackfillOptions = FilterOptions & BulkOptions;
@@ -59,13 +62,15 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
 export async function erase(name: EventName | undefined, options: EraseOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const decision = auditInfoOf(options, context);
-  if (hasFilter(options) === (name !== undefined)) {
+  if (hasFilter(options, name) === (name !== undefined)) {
     throw new UserError('Select the events to erase with either an event ID or filters such as --tag.');
   }
   const services = await openHistory(options, context);
+  const filter = name === undefined ? await filterOf(options, services, terminal) : {};
+  const whole = wholeTenantOf(filter);
   const found = await withTheirRepairs(
     services,
-    await (name === undefined ? findFiltered(services, options, context) : findNamed(services, name)),
+    await (name === undefined ? findFiltered(services, filter, context) : findNamed(services, name)),
   );
   // An erased event can still have data in its inbox row.
   const withInbox = options.inbox === true;
@@ -82,20 +87,28 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   // that are not erased yet.
   const all = await withTheirRepairs(services, [...siblings, ...selected]);
   const events = withInbox ? all : await omitErased(services, all);
+  if (filter.tag !== undefined)
+    createTenantCounts(
+      'event',
+      events.map((event) => summaryOf(event).key),
+    ).print(terminal);
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');
-  for (const location of unerasableLocations(options.tag !== undefined, withInbox)) terminal.note(`- ${location}`);
+  for (const location of unerasableLocations(options.tag !== undefined, withInbox, whole))
+    terminal.note(`- ${location}`);
   preview(terminal, events, previewLine);
   const withErased = await withTheirRepairs(services, [...siblings, ...found]);
-  const messages = await noteUnfinished(services, withErased, options.tag, terminal);
-  if (events.length === 0) return EXIT.done;
+  const messages = await noteUnfinished(services, withErased, filter, terminal);
+  // A tenant's discarded message keeps its last error after its event has expired.
+  const hasRows = async () => withInbox && (await indexedKeysOf(services, [], whole)).length > 0;
+  if (events.length === 0 && !(await hasRows())) return EXIT.done;
   await confirm(
     terminal,
     `Permanently erase the payload, errors, responses, effects and tags of ${countOf(events.length)}${withInbox ? ', and their results and steps' : ''}?`,
     options.yes === true,
   );
   // The inbox comes first, so that a second run can still find the events by their tag.
-  const left = withInbox ? await eraseInboxData(services, events) : 0;
+  const left = withInbox ? await eraseInboxData(services, events, whole) : 0;
   const act = async (event: KnownEvent) => {
     await eraseEvent(services, event, decision);
     return { key: summaryOf(event).key, ok: true };
@@ -103,18 +116,16 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   const candidates = events.map((event) => ({ event, skip: undefined }));
   const { code } = await actOnEvents({ kind: 'erased', act, total: events.length }, candidates, options, context);
   if (left > 0) terminal.note(`Not erased: ${plural(left, 'inbox row')} of unfinished events or messages.`);
-  noteStillUnfinished(messages, options, terminal);
+  noteStillUnfinished(messages, options, whole, terminal);
   return left === 0 ? code : EXIT.unexpected;
 }
 
 async function findFiltered(
   services: HistoryServices,
-  options: FilterOptions,
+  given: EventFilter,
   { terminal }: Context,
 ): Promise<readonly KnownEvent[]> {
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal), {
-    hidesTags: true,
-  });
+  const { filter, explainNoMatch } = watchFilter(services, given, { hidesCustomers: true });
   const found = await findMatching(services, filter);
   if (found.length === 0) await explainNoMatch(terminal);
   return found;

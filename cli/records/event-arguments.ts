@@ -1,12 +1,17 @@
 /** The `[source] <id>` arguments with which a command names one event. */
 import type { Command } from 'commander';
+import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { forTenant, tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
 import type { EventServices } from './event-services.ts';
 import type { KnownEvent } from './event-summary.ts';
 import { requireEvent, requireEventOfAnySource } from './show-event.ts';
 
 export interface EventName {
-  /** `undefined` stands for every source. */
+  /** It includes the tenant, if one was named. `undefined` stands for every source. */
   readonly source: string | undefined;
+  readonly tenant?: string | undefined;
   readonly id: string;
 }
 
@@ -20,14 +25,27 @@ export const withEventArguments = (command: Command, source: string = SOURCE): C
 export const withOptionalEventArguments = (command: Command): Command =>
   command.argument('[source]', SOURCE).argument('[id]', 'event ID');
 
-/** Reads the arguments. One argument is an ID. */
-export function eventNameOf(first: string, second: string | undefined): EventName;
-export function eventNameOf(first: string | undefined, second: string | undefined): EventName | undefined;
-export function eventNameOf(first: string | undefined, second: string | undefined): EventName | undefined {
+/** Reads the arguments and `--tenant`. One argument is an ID. @throws UserError if they name different tenants. */
+export function eventNameOf(first: string, second: string | undefined, tenant?: string): EventName;
+export function eventNameOf(
+  first: string | undefined,
+  second: string | undefined,
+  tenant?: string,
+): EventName | undefined;
+export function eventNameOf(
+  first: string | undefined,
+  second: string | undefined,
+  tenant?: string,
+): EventName | undefined {
   if (first === undefined) return undefined;
-  return second === undefined ? { source: undefined, id: first } : { source: first, id: second };
+  if (second === undefined) return { source: undefined, tenant, id: first };
+  const { source = first, tenant: named } = splitSourceFilter({ source: first, tenant });
+  if (source !== OUTBOX_SOURCE) return { source: forTenant(source, named), tenant: named, id: second };
+  // The key of a consumer's row has the tenant in the message's ID.
+  if (named !== undefined && tenantOfKey(second) !== named) throw new UserError('This message is not of that tenant.');
+  return { source, tenant: named, id: second };
 }
 
 /** @throws UserError unless exactly one event matches. */
-export const requireNamedEvent = (services: EventServices, { source, id }: EventName): Promise<KnownEvent> =>
-  source === undefined ? requireEventOfAnySource(services, id) : requireEvent(services, source, id);
+export const requireNamedEvent = (services: EventServices, { source, tenant, id }: EventName): Promise<KnownEvent> =>
+  source === undefined ? requireEventOfAnySource(services, id, tenant) : requireEvent(services, source, id);

@@ -1,12 +1,15 @@
 /**
- * Finds events by one part of their composite event ID, typically the ID that the provider shows. ID parts are not
- * indexed, so the search reads the keys in history's time index, or scans the inbox if history is off.
+ * Finds events by one part of their composite event ID, typically the ID that the provider shows, or by their ID
+ * without their tenant. Neither is indexed, so the search reads the keys in history's time index, or scans the inbox if history is off.
  */
 import { HISTORY } from '../../lambda/contract.ts';
 import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/core/history/timeline.ts';
+import { inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { hasIdPart } from '../../lambda/providers/engine/event-id.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
-import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
+import { deployedSources, hasTenants } from '../toolkit/deployed-sources.ts';
 import type { EventServices } from './event-services.ts';
 import { splitKey } from './event-summary.ts';
 import { mayHaveCompositeIds } from './find-event.ts';
@@ -24,7 +27,7 @@ const MAX_MATCHES = 50;
 const MAX_INBOX_PAGES = 5;
 
 /** The scope of a search for an ID part. */
-export interface PartSearch extends Pick<EventFilter, 'source' | 'from' | 'to'> {
+export interface PartSearch extends Pick<EventFilter, 'source' | 'tenant' | 'from' | 'to'> {
   /** Pages of 1,000 keys to read from each index partition, newest first. @default all */
   readonly maxPages?: number;
   /**
@@ -43,26 +46,33 @@ export interface PartMatches {
 
 type ReadKeys = (cursor: string | undefined) => Promise<{ keys: readonly string[]; next: string | undefined }>;
 
-/** Reads no keys unless a selected source has composite IDs. */
+/** Reads no keys unless a selected source has composite IDs, or has tenants and the search names none. */
 export async function findByIdPart(
   { deployment, history, inbox }: EventServices,
   part: string,
   search: PartSearch,
 ): Promise<PartMatches> {
   const definitions = await deployedSources(deployment);
-  const sources = deployment.sourceNames.filter(
-    (name) => name === (search.source ?? name) && mayHaveCompositeIds(definitions?.get(name)),
+  const { source: only, tenant } = splitSourceFilter(search);
+  const isComposite = (name: string): boolean =>
+    deployment.sourceNames.includes(name) && mayHaveCompositeIds(definitions?.get(name));
+  const sources = (only === undefined ? deployment.sourceNames : [only]).filter(
+    (name) => isComposite(name) || (tenant === undefined && hasTenants(definitions, name)),
   );
+  const wholeIds = [part, inboxEventId(part)];
+  function isMatch(key: string): boolean {
+    const { source: qualified, eventId } = splitKey(key);
+    const { source, tenant: has } = splitTenant(qualified);
+    if (!sources.includes(source) || has !== (tenant ?? has)) return false;
+    return (has !== undefined && wholeIds.includes(eventId)) || (isComposite(source) && hasIdPart(eventId, part));
+  }
   const found = new Set<string>();
 
   async function collect(read: ReadKeys, maxPages = Infinity): Promise<boolean> {
     let cursor: string | undefined;
     for (let page = 0; page < maxPages && found.size <= MAX_MATCHES; page += 1) {
       const { keys, next } = await read(cursor);
-      for (const key of keys) {
-        const { source, eventId } = splitKey(key);
-        if (sources.includes(source) && hasIdPart(eventId, part)) found.add(key);
-      }
+      for (const key of keys.filter(isMatch)) found.add(key);
       if (next === undefined) return true;
       cursor = next;
     }

@@ -2,6 +2,7 @@ import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -9,14 +10,16 @@ import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
-import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { suggest } from '../base/suggest.ts';
+import { deployedSources, hasTenants } from '../toolkit/deployed-sources.ts';
 import { listInbox } from './list-rows.ts';
 
 /**
  * Whether the name is one of Oncehook's pseudo-sources, whose rows record consumed outbox messages and `alsoOnce`
  * names.
  */
-export const isOwnSource = (name: string): boolean => [OUTBOX_SOURCE, ALSO_SOURCE, ALSO_MESSAGE_SOURCE].includes(name);
+export const isOwnSource = (name: string): boolean =>
+  [OUTBOX_SOURCE, ALSO_SOURCE, ALSO_MESSAGE_SOURCE].includes(withoutTenant(name));
 
 /**
  * Finds an event's inbox row by the provider's ID or by the ID that the inbox lists. The two differ if the ID is very
@@ -42,11 +45,13 @@ export async function findEvent(
   }
   if (!isOwnSource(source)) requireSourceName(deployment, source);
   const advice = pastedIdAdvice(eventId);
-  if (
-    advice === undefined &&
-    !isOwnSource(source) &&
-    mayHaveCompositeIds((await deployedSources(deployment))?.get(source))
-  ) {
+  const isSearched = advice === undefined && !isOwnSource(source);
+  const definitions = isSearched ? await deployedSources(deployment) : undefined;
+  if (hasTenants(definitions, source)) {
+    const list = suggest(`inbox list --all --source ${shellWord(source)} --contains ${shellWord(eventId)}`);
+    throw new UserError(`${source} has tenants, so add --tenant. To see which have this ID, run: ${list}`);
+  }
+  if (isSearched && mayHaveCompositeIds(definitions?.get(withoutTenant(source)))) {
     const found = await findOne(inbox, source, eventId, false);
     if (found !== undefined) return found;
     await agreeToScan(`No event has the ID ${printable(eventId)}. A table scan can find IDs that contain it.`);

@@ -5,6 +5,7 @@
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
@@ -34,15 +35,16 @@ export const keysOf = ({ record, inbox }: KnownEvent): readonly string[] => [
 export async function findRepairs(services: EventServices, keys: readonly string[]): Promise<readonly KnownEvent[]> {
   if (keys.length === 0) return [];
   const sources = await repairSourcesOf(services);
-  const repairKeys = keys
-    .map(splitKey)
-    .flatMap(({ source, eventId }) =>
-      sources.flatMap((each) => (originalSource(each) === source ? inboxKey(each, eventId) : [])),
+  const repairKeys = keys.map(splitKey).flatMap(({ source: qualified, eventId }) => {
+    const { source, tenant } = splitTenant(qualified);
+    return sources.flatMap((each) =>
+      originalSource(each) === source ? inboxKey(forTenant(each, tenant), eventId) : [],
     );
+  });
   return [...(await readRepairs(services, repairKeys)).values()];
 }
 
-/** The pseudo-sources of all repairs that have been run. */
+/** The pseudo-sources of all repairs that have been run, without tenants. */
 export const repairSourcesOf = async ({ deployment }: EventServices): Promise<readonly string[]> =>
   (await deployment.sequences()).repairSources();
 

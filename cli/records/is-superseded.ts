@@ -3,6 +3,8 @@
  * the application's code, and only the sequences in DynamoDB can be read. An event that cannot be checked is replayed,
  * which is safe: the worker checks the order in any case.
  */
+
+import { withTenants } from '../../lambda/authoring/tenant-sources.ts';
 import { isStale, sequencesOf } from '../../lambda/core/inbox/sequence.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { once } from '../../lambda/core/once.ts';
@@ -31,7 +33,8 @@ export function createIsSuperseded(
   async function check({ record, inbox }: RecordedEvent): Promise<boolean | undefined> {
     if (inbox === undefined || hasCapability(inbox.row.store, 'holdsSequences')) return undefined;
     const { row } = inbox;
-    const source = (await loadSources())?.get(row.source);
+    const sources = await loadSources();
+    const source = sources && withTenants(sources).get(row.source);
     const rule = source && ruleFor(source, record);
     const stored = rule && (await history.load(record));
     const opened = source && stored && (await open(source, stored));

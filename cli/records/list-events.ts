@@ -34,7 +34,7 @@ export async function listEvents(services: EventServices, query: EventQuery): Pr
 
 async function listFromHistory(services: HistoryServices, query: EventQuery, limit: number): Promise<EventPage> {
   const isFiltered =
-    (query.source ?? query.type ?? query.status ?? query.messageStatus) !== undefined ||
+    (query.source ?? query.tenant ?? query.type ?? query.status ?? query.messageStatus) !== undefined ||
     !matchesApplication(undefined, query);
   const pageSize = isFiltered ? MAX_KEYS_AT_ONCE : Math.min(limit, MAX_KEYS_AT_ONCE);
   const events: EventSummary[] = [];

@@ -1,5 +1,6 @@
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { groupBy } from '../base/group-by.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import type { EventMessage, TimelineEntry } from '../base/views.ts';
@@ -17,6 +18,18 @@ export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  
 
 /** One line of JSON with exact integers and no character that a terminal would interpret. */
 export const asJsonLine = (value: unknown): string => escapeControls(stringifyJson(value));
+
+/** Separates `source` from `tenant`, as JSON output does. A value without a tenant is returned unchanged. */
+export const withTenantField = <Value extends { readonly source: string }>(
+  value: Value,
+): Value & { readonly tenant?: string } => ({ ...value, ...splitTenant(value.source) });
+
+/** An event as JSON output has it. */
+export const eventAsJson = (event: EventSummary & Pick<InspectedEvent, 'repairs'>): object => ({
+  ...withTenantField(event),
+  repair: event.repair && { ...event.repair, source: withoutTenant(event.repair.source) },
+  repairs: event.repairs?.map(eventAsJson),
+});
 
 export const countOf = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;
 

@@ -13,13 +13,13 @@ import type { EventFilter } from './search-history.ts';
  */
 export async function resolveType(
   services: EventServices,
-  { source, type, from, to }: EventFilter,
+  { source, tenant, type, from, to }: EventFilter,
   maxPages = Infinity,
 ): Promise<string | undefined> {
   if (type === undefined || (withoutResidue(type) === type && !isList(type))) return type;
   let cursor: string | undefined;
   for (let n = 0; n < maxPages; n += 1) {
-    const page = await listEvents(services, { source, type, from, to, cursor, limit: 1 });
+    const page = await listEvents(services, { source, tenant, type, from, to, cursor, limit: 1 });
     if (page.events.length > 0) return type;
     cursor = page.cursor;
     if (cursor === undefined) break;

@@ -2,6 +2,7 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { MAX_ROW_TYPE_CHARACTERS } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
+import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
 import { nextAttemptOf, retryUntilOf } from './event-summary.ts';
@@ -10,7 +11,8 @@ import { markCut, shownError } from './shown-text.ts';
 
 /** A row's `--json` output. It omits step results and the claim token. */
 export const rowAsJson = ({ row, processedAt, result, lastError, history, conflicts }: InboxRecord) => ({
-  source: row.source,
+  source: withoutTenant(row.source),
+  ...tenantFieldOf(row.key),
   eventId: row.eventId,
   type: row.type,
   status: row.status,

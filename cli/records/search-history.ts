@@ -11,13 +11,15 @@ import {
 import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { eventOfMessage, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
-import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
 import type { IndexEntry } from '../aws/operator-history.ts';
 import { printable } from '../base/printable.ts';
+import { matchesSource, type SourceFilter } from '../base/source-filter.ts';
 import type { HistoryServices } from './event-services.ts';
 import {
   type EventStatus,
@@ -31,10 +33,7 @@ import { isOwnSource } from './find-event.ts';
 import { type MessageStatus, withMessageStatus } from './messages.ts';
 
 /** An event must match every field that is set. */
-export interface EventFilter extends ApplicationFilter {
-  readonly source?: string | undefined;
-  /** Makes `source` also match the repairs of that source. */
-  readonly withRepairs?: true;
+export interface EventFilter extends ApplicationFilter, SourceFilter {
   /** Exact, or a wildcard such as `invoice.*`. */
   readonly type?: string | undefined;
   readonly status?: EventStatus | undefined;
@@ -87,7 +86,7 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
     const entries = afterCursor(found, { ...search, cursor });
     const page = entries.slice(0, pageSize);
     cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
-    const wanted = page.filter(({ key }) => isOfSource(key, search));
+    const wanted = page.filter(({ key }) => matchesSource(key, search));
     const events: HistoryPage['events'][number][] = [];
     for (let n = 0; n < wanted.length; n += MAX_KEYS_AT_ONCE)
       events.push(...(await readEvents(services, wanted.slice(n, n + MAX_KEYS_AT_ONCE))));
@@ -126,18 +125,13 @@ export function matches(event: KnownEvent, filter: EventFilter): boolean {
   const types = record === undefined ? [inbox.row.type] : record.types;
   const isInPeriod = (at: EpochMs): boolean => at >= (from ?? at) && at <= (to ?? at);
   return (
-    isOfSource(key, filter) &&
+    matchesSource(key, filter) &&
     (type === undefined || types.some((each) => matchesType(type, each))) &&
     (status === undefined || statusOf(event) === status) &&
     (tag === undefined || record?.tags.includes(tag) === true) &&
     matchesApplication(inbox?.row.application, filter) &&
     (isInPeriod(receivedAt) || (usesOwnTime(filter) && isInPeriod(ownTimeOf(event))))
   );
-}
-
-function isOfSource(key: string, { source: wanted, withRepairs }: EventFilter): boolean {
-  const { source } = splitKey(key);
-  return wanted === undefined || source === wanted || (withRepairs === true && originalSource(source) === wanted);
 }
 
 const usesOwnTime = ({ source = '', isByReceipt }: EventFilter): boolean =>
@@ -147,7 +141,7 @@ const usesOwnTime = ({ source = '', isByReceipt }: EventFilter): boolean =>
 async function indexStartOf({ deployment }: HistoryServices, filter: EventFilter): Promise<EpochMs | undefined> {
   const { source = '', from } = filter;
   if (from === undefined || !usesOwnTime(filter)) return from;
-  const oldest = await (await deployment.sequences()).oldestRepairedAt(source);
+  const oldest = await (await deployment.sequences()).oldestRepairedAt(withoutTenant(source));
   return oldest === undefined || oldest < from ? oldest : from;
 }
 

@@ -1,5 +1,6 @@
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
 import { eventOfMessage, inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
+import { forTenant, splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { asOriginal } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
@@ -14,6 +15,7 @@ import { type EventServices, requireHistory } from './event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
 import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
 import { severalMatches } from './find-event.ts';
+import { refuseTenantMatches, refuseWithoutTenant } from './refuse-without-tenant.ts';
 import { nameOf } from './report.ts';
 
 export interface EventPayload extends Pick<StoredEvent, 'headers'> {
@@ -61,7 +63,10 @@ export async function requireEvent(services: EventServices, source: string, even
   const advice = pastedIdAdvice(eventId) ?? (await messageIdAdvice(services, eventId));
   if (advice !== undefined) throw notFound(advice);
 
+  const lacksTenant = splitTenant(source).tenant === undefined;
+  if (lacksTenant) await refuseWithoutTenant(services, source, eventId);
   const { ids, isComplete } = await findByIdPart(services, eventId, { source, fallsBackToInbox: true });
+  if (lacksTenant) refuseTenantMatches(ids, isComplete);
   const events = (await Promise.all(ids.map((id) => findEvent(services, source, id.eventId))))
     .filter((each) => each !== undefined)
     .filter((each) => summaryOf(each).type !== eventId);
@@ -74,8 +79,12 @@ export async function requireEvent(services: EventServices, source: string, even
   );
 }
 
-/** Like {@link requireEvent}, in every source. */
-export async function requireEventOfAnySource(services: EventServices, eventId: string): Promise<KnownEvent> {
+/** Like {@link requireEvent}, in every source. With a tenant, it finds only that tenant's events. */
+export async function requireEventOfAnySource(
+  services: EventServices,
+  eventId: string,
+  tenant?: string,
+): Promise<KnownEvent> {
   const findAll = async (ids: PartMatches['ids']): Promise<readonly KnownEvent[]> =>
     (await Promise.all(ids.map((id) => findEvent(services, id.source, id.eventId))))
       .filter((each) => each !== undefined)
@@ -83,17 +92,24 @@ export async function requireEventOfAnySource(services: EventServices, eventId: 
   const { sourceNames } = services.deployment;
   const notFound = (hint: string) => new UserError(`Event "${printable(eventId)}" was not found. ${hint}`);
 
-  let events = await findAll(sourceNames.map((source) => ({ source, eventId })));
+  let events = await findAll(sourceNames.map((source) => ({ source: forTenant(source, tenant), eventId })));
+  if (tenant === undefined && events.length > 0)
+    await refuseWithoutTenant(services, undefined, eventId, events.map(summaryOf));
   if (events.length === 0) {
-    if (sourceNames.includes(eventId)) throw new UserError(`${eventId} is a source. Add the event's ID after it.`);
+    if (sourceNames.includes(withoutTenant(eventId)))
+      throw new UserError(`${printable(eventId)} is a source. Add the event's ID after it.`);
     const advice = pastedIdAdvice(eventId) ?? (await messageIdAdvice(services, eventId));
     if (advice !== undefined) throw notFound(advice);
-    const { ids, isComplete } = await findByIdPart(services, eventId, { fallsBackToInbox: true });
+    const { ids, isComplete } = await findByIdPart(services, eventId, { tenant, fallsBackToInbox: true });
+    if (tenant === undefined) refuseTenantMatches(ids, isComplete);
     if (!isComplete) throw notFound('The search was too large to finish. Pass its source and its full ID.');
     events = await findAll(ids);
   }
   const [event, ...others] = events;
-  if (event === undefined) throw notFound('It was never received or has expired. IDs are case-sensitive.');
+  if (event === undefined)
+    throw notFound(
+      `It was never received${tenant === undefined ? '' : ' for this tenant,'} or has expired. IDs are case-sensitive.`,
+    );
   if (others.length === 0) return event;
   const names = events.map((each) => nameOf(summaryOf(each))).join(', ');
   throw new UserError(`Several events match: ${names}. Pass the source and the ID.`);

@@ -5,13 +5,14 @@
  * - The inbox's attention index lists the messages that have failed or are parked, however old their events are.
  */
 import { mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
-import { consumerKey, eventOfMessage, OUTBOX_SOURCE, sourceOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import { consumerKey, eventOfMessage, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
 import { mayFollowDiscard } from '../../lambda/core/inbox/message-state.ts';
 import { once } from '../../lambda/core/once.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
+import { matchesSource, type SourceFilter, splitSourceFilter } from '../base/source-filter.ts';
 import { deployedWindow } from '../toolkit/deployed-window.ts';
 import type { EventServices } from './event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
@@ -34,12 +35,13 @@ export interface UnfinishedMessage {
   readonly mayBeConsumed?: boolean;
 }
 
-/** The unfinished messages of these events. Repairs are not added. */
+/** The unfinished messages of these events. Repairs are not added. @param whole See {@link indexedKeysOf}. */
 export async function findMessagesOf(
   services: EventServices,
   events: readonly KnownEvent[],
+  whole?: SourceFilter,
 ): Promise<readonly UnfinishedMessage[]> {
-  return withIndexed(services, await createReadListed(services)(events), await indexedKeysOf(services, events));
+  return withIndexed(services, await createReadListed(services)(events), await indexedKeysOf(services, events, whole));
 }
 
 /** The unfinished messages of the events that emitted these messages. The events may have expired. */
@@ -56,11 +58,17 @@ export async function findMessagesBeside(
   return withIndexed(services, await createReadListed(services)([...events.values()]), indexed);
 }
 
-/** The inbox keys of the failed, parked and discarded messages of these events. */
+/**
+ * The inbox keys of the failed, parked and discarded messages of these events.
+ *
+ * @param whole A filter that covers the events. All of its messages are returned, also those whose events have expired.
+ */
 export async function indexedKeysOf(
   services: EventServices,
   events: readonly KnownEvent[],
+  whole?: SourceFilter,
 ): Promise<readonly string[]> {
+  if (whole !== undefined) return matchingKeys(services, await indexedKeys(services), whole);
   const keys = new Set(events.flatMap(keysOf));
   return keys.size === 0 ? [] : (await indexedKeys(services)).filter((key) => keys.has(eventKeyOf(key)));
 }
@@ -82,9 +90,10 @@ export async function findMatchingMessages(
   const hasHashedId = indexed.some((key) => eventKeyOf(key) === '');
   if (history !== undefined && (scope === 'all' || filter.tag !== undefined || hasHashedId)) {
     const readListed = createReadListed(services);
-    const repairs = filter.source === undefined ? [] : await repairSourcesOf(services);
-    for (const source of [filter.source, ...repairs.filter((each) => originalSource(each) === filter.source)]) {
-      for await (const { events } of searchHistory({ ...services, history }, { ...filter, source }))
+    const { source: plain, tenant } = splitSourceFilter(filter);
+    const repairs = plain === undefined ? [] : await repairSourcesOf(services);
+    for (const source of [plain, ...repairs.filter((each) => originalSource(each) === plain)]) {
+      for await (const { events } of searchHistory({ ...services, history }, { ...filter, source, tenant }))
         listed.push(...(await readListed(events)));
     }
   }
@@ -107,12 +116,9 @@ const eventKeyOf = (key: string): string => eventOfMessage(splitKey(key).eventId
 async function matchingKeys(
   services: EventServices,
   keys: readonly string[],
-  { source, onRead: _, ...rest }: EventFilter,
+  { source, tenant, onRead: _, ...rest }: EventFilter,
 ): Promise<readonly string[]> {
-  const ofSource = keys.filter((key) => {
-    const own = sourceOfMessage(splitKey(key).eventId);
-    return source === undefined || source === own || source === originalSource(own);
-  });
+  const ofSource = keys.filter((key) => matchesSource(splitKey(key).eventId, { source, tenant, withRepairs: true }));
   if (Object.values(rest).every((value) => value === undefined)) return ofSource;
   const events = await readRepairs(
     services,

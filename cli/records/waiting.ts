@@ -7,13 +7,15 @@
 
 import { HISTORY } from '../../lambda/contract.ts';
 import { partitionsOf } from '../../lambda/core/history/timeline.ts';
-import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { epochMs, toIso } from '../../lambda/core/time.ts';
 import { describeAge } from '../base/describe-age.ts';
 import { groupBy } from '../base/group-by.ts';
 import { ifJson } from '../base/invocation.ts';
 import { plural, printableInResult } from '../base/printable.ts';
+import { matchesSource } from '../base/source-filter.ts';
 import type { Backlog, SourceBacklog } from '../base/views.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
@@ -46,11 +48,12 @@ export async function readBacklog(
     inbox.slotWaits(services.clock.now()),
   ]);
   const isCapped = !failed.isComplete || !queued.isComplete;
-  const sourceOf = (key: string): string => splitKey(key).source;
-  const [failedOf, queuedOf] = [groupBy(failed.keys, sourceOf), groupBy(queued.keys, sourceOf)];
-  const names = [...new Set([...failedOf.keys(), ...queuedOf.keys()])]
-    .filter((name) => !isOwnSource(name) && name === (onlySource ?? name))
-    .sort();
+  const isWanted = (key: string): boolean => matchesSource(key, { source: onlySource });
+  // The tenants of a source are counted together, so that the number of requests does not grow with them.
+  const bySource = (keys: readonly string[]) =>
+    groupBy(keys.filter(isWanted), (key) => withoutTenant(splitKey(key).source));
+  const [failedOf, queuedOf] = [bySource(failed.keys), bySource(queued.keys)];
+  const names = [...new Set([...failedOf.keys(), ...queuedOf.keys()])].filter((name) => !isOwnSource(name)).sort();
 
   const sources: SourceBacklog[] = [];
   const sample: KnownEvent[] = [];
@@ -63,8 +66,9 @@ export async function readBacklog(
     const count = events.length + unread;
     if (count > 0) sources.push({ source, count, isCapped, isSampled: isCapped || unread > 0, ...extremesOf(events) });
   }
-  const prefix = inboxKey(OUTBOX_SOURCE, onlySource === undefined ? '' : inboxKey(onlySource, ''));
-  const messageKeys = failed.keys.filter((key) => key.startsWith(prefix));
+  const messageKeys = failed.keys.filter(
+    (key) => splitKey(key).source === OUTBOX_SOURCE && isWanted(splitKey(key).eventId),
+  );
   const messages = await countMessages(services, messageKeys, !failed.isComplete);
   const slots = slotWaits
     .filter(({ source }) => source === (onlySource ?? source))
@@ -126,11 +130,11 @@ export function waitingSince({ record, inbox }: KnownEvent): number {
 
 function extremesOf(events: readonly KnownEvent[]): Pick<SourceBacklog, 'oldestAt' | 'latestError'> {
   const errors = events.flatMap((event) => {
-    const { lastError, eventId } = summaryOf(event);
+    const { key, lastError, eventId } = summaryOf(event);
     const at = event.inbox?.lastError?.at;
     return lastError === null || at === undefined
       ? []
-      : [{ name: lastError.name, message: lastError.message, at, eventId }];
+      : [{ name: lastError.name, message: lastError.message, at, eventId, ...tenantFieldOf(key) }];
   });
   const newestFirst = errors.toSorted((a, b) => b.at.localeCompare(a.at));
   return {

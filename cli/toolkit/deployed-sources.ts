@@ -3,6 +3,7 @@
  * cannot supply: functions, sources that are not deployed yet, and the sources of an earlier release.
  */
 import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isExpectedError } from '../base/expected-error.ts';
@@ -15,6 +16,10 @@ type Application = Pick<Context, 'loadSources'>;
 /** `undefined` if the stack has no snapshots or the operator may not read them. */
 export const deployedSources = (deployment: Deployed): Promise<Sources | undefined> =>
   deployment.sources().catch(unavailable);
+
+/** Whether a source, or the source of a repair, has tenants. False if the definitions are unavailable. */
+export const hasTenants = (sources: Sources | undefined, name: string): boolean =>
+  sources?.get(originalSource(name))?.findTenant !== undefined;
 
 /** `undefined` if there is no application here or it cannot be loaded. */
 export const applicationSources = (context: Application): Promise<Sources | undefined> =>
