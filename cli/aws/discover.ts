@@ -23,12 +23,15 @@ interface Discovered {
 export async function discover(target: DeploymentTarget): Promise<Discovered> {
   if (target.kind === 'local') {
     const { state } = target;
+    const sources = decodeSources(valueAt(state, ['sourceSnapshots']));
+    // A source with tenants has no secret.
+    const names = new Set([...Object.keys(state.secrets), ...(sources?.keys() ?? [])]);
     return {
       resources: resourcesOfLocal(state),
-      sourceNames: Object.keys(state.secrets).filter((name) => !name.includes(':')),
+      sourceNames: [...names].filter((name) => !name.includes(':')),
       createdAt: undefined,
       targets: {},
-      readSources: async () => decodeSources(valueAt(state, ['sourceSnapshots'])),
+      readSources: async () => sources,
       async readFunctionNames() {
         const stack = valueAt(state, ['stackName']);
         if (typeof stack !== 'string') return undefined;

@@ -303,7 +303,12 @@ export interface TableView {
 }
 
 export interface EmulatorState {
-  readonly sources: readonly { readonly name: string; readonly url: string; readonly types: readonly string[] }[];
+  readonly sources: readonly {
+    readonly name: string;
+    readonly url: string;
+    readonly types: readonly string[];
+    readonly hasTenants?: true | undefined;
+  }[];
   readonly counts: Readonly<Record<string, number>>;
   readonly deliveries: readonly Delivery[];
   readonly tables: readonly TableView[];
@@ -317,6 +322,9 @@ export interface Sample extends EventKey {
   readonly type: string;
   readonly body: string;
   readonly times: number;
+  /** The name in the URL and the signing secret, for a source with tenants. */
+  readonly tenantName?: string | undefined;
+  readonly secret?: string | undefined;
 }
 
 export interface SampleResult {

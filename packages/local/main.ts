@@ -5,7 +5,7 @@ import type { Notice } from './follow-changes.ts';
 import type { LogEntry } from './functions/log-feed.ts';
 import { formatLogEntry, paintPlain, paintTerminal } from './functions/print-log.ts';
 import type { LocalAws } from './local-aws.ts';
-import { sendHint } from './send-hint.ts';
+import { sendHint, shownUrl } from './send-hint.ts';
 import { buildStartCommand, type StartFlags, toOptions } from './start-command.ts';
 import { startLocalAws } from './start-local-aws.ts';
 import { removeStateFile, STATE_FILE } from './state-file.ts';
@@ -53,7 +53,8 @@ function printLog(entry: LogEntry): void {
 
 function printReady(aws: LocalAws): void {
   console.log('\nOncehook is ready.\n');
-  for (const { name } of aws.sources) console.log(`  ${name.padEnd(12)}  ${aws.webhookUrl(name)}`);
+  for (const source of aws.sources)
+    console.log(`  ${source.name.padEnd(12)}  ${shownUrl(aws.webhookUrl(source.name), source)}`);
   if (aws.consoleUrl !== undefined) console.log(`\n  console       ${aws.consoleUrl}`);
   console.log(`\n${sendHint(aws.sources)}\n`);
   console.log('Press Ctrl-C to stop.\n');

@@ -3,13 +3,17 @@ import { decodeSource } from '../../lambda/authoring/source-snapshot.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import type { SourceDescription } from './template/receiver.ts';
 
-type Described = Pick<SourceDescription, 'name' | 'provider' | 'types' | 'snapshot'>;
+type Described = Pick<SourceDescription, 'name' | 'provider' | 'types' | 'snapshot' | 'hasTenants'>;
+
+/** A source's webhook URL for display, with a placeholder for a tenant's name. */
+export const shownUrl = (url: string, { hasTenants }: Pick<Described, 'hasTenants'>): string =>
+  hasTenants === true ? `${url}/<tenant>` : url;
 
 /** The banner's advice on sending a first event. */
 export function sendHint(sources: readonly Described[]): string {
   const source = sources.find(isSignable);
   if (source === undefined) return 'Only the provider can sign these events. Use a tunnel, or test with testReceiver.';
-  const { name, provider, types } = source;
+  const { name, provider, types, hasTenants } = source;
   // A project created by `init --forward` has only a wildcard handler, so suggest `invoice.paid` for a Stripe source.
   const takesInvoices = provider === 'stripe' && types.some((key) => matchesType(key, 'invoice.paid'));
   const type = types.find((key) => !key.includes('*')) ?? (takesInvoices ? 'invoice.paid' : '<event type>');
@@ -17,7 +21,9 @@ export function sendHint(sources: readonly Described[]): string {
   const outcome = isQueued
     ? '. Both are queued, and this log shows that only one is processed'
     : ' and see it applied once';
-  return `In another terminal, send one event twice${outcome}:\n\n  npx oncehook send ${name} ${type} --times 2`;
+  const command = `npx oncehook send ${name} ${type} --times 2${hasTenants === true ? ' --tenant NAME' : ''}`;
+  const first = hasTenants === true ? 'Add a tenant to the store that findTenant reads. ' : '';
+  return `${first}In another terminal, send one event twice${outcome}:\n\n  ${command}`;
 }
 
 function isSignable({ snapshot = '' }: Described): boolean {

@@ -18,6 +18,7 @@ import { startPlatform } from './platform.ts';
 import { type Principal, type PrincipalOptions, startPrincipal } from './principal.ts';
 import { startGuardian } from './processes/guardian.ts';
 import { watchSecretValues } from './secrets/watch-secret-values.ts';
+import { shownUrl } from './send-hint.ts';
 import { startServices } from './services.ts';
 import { describeLostMessages } from './sqs/lost-messages.ts';
 import { removeStateFile, requireNoOtherEmulator, STATE_FILE, stateOf, writeStateFile } from './state-file.ts';
@@ -223,10 +224,11 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   };
   /** @returns the webhook URLs of newly added sources. */
   async function deploy(stack: BuiltStack): Promise<readonly string[]> {
-    const before = deployment.sources().map(({ name }) => name);
+    const urlsOf = (sources: LocalAws['sources']) => sources.map((each) => shownUrl(aws.webhookUrl(each.name), each));
+    const before = deployment.sources();
     await deployment.deploy(stack);
     saveState();
-    return stack.receiver.sources.flatMap(({ name }) => (before.includes(name) ? [] : [aws.webhookUrl(name)]));
+    return urlsOf(stack.receiver.sources).filter((url) => !urlsOf(before).includes(url));
   }
 
   if (options.console === true) {

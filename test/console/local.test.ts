@@ -418,6 +418,19 @@ it('sends a sample event twice, and explains a type without a sample', async () 
   await expectText(page.getByRole('alert')).toContain('Payload field');
 });
 
+it("sends a sample to a tenant's name with its secret, and links to the event by the tenant's ID", async () => {
+  const page = await open('send');
+  await page.getByLabel('Source').selectOption('shop');
+
+  await page.getByLabel("Tenant's name").fill('acme');
+  await page.getByLabel("Tenant's secret").fill('whsec_0123456789abcdef');
+  await page.getByLabel('Event ID', { exact: true }).fill('evt_tenant');
+  await click(page, 'Send event');
+
+  await expectMain(page).toMatch(/processed evt_tenant 200 .* duplicate evt_tenant 200/);
+  expect(await page.locator('.primary-cell a').first().getAttribute('href')).toContain('source=shop%2F7');
+});
+
 it('remembers the chosen theme', async () => {
   const page = await open('overview');
 

@@ -48,6 +48,11 @@ export const sources = defineSources({
     },
   },
   github: { provider: github(), on: { push: countCommits } },
+  shop: {
+    provider: stripe(),
+    findTenant: async (name) => (name === 'acme' ? { id: 7, secrets: ['whsec_0123456789abcdef'] } : undefined),
+    on: { 'invoice.paid': async () => {} },
+  },
 });
 
 /** Postpones the receipts of accounts that start with `cus_outage`, and parks those of `cus_bounce` until it has a second entry. */

@@ -19,7 +19,8 @@ import { existsSync } from 'node:fs';
 import { defineSources, onceConsumer, stripe } from 'oncehook';
 if (existsSync(${JSON.stringify(join(folder, 'broken'))})) throw new Error('libssl.so.1.1 is missing');
 const trace = async () => console.log('user code ran');
-export const sources = defineSources({ doctor: { provider: stripe(), on: { '*': trace } } }, { onOutcome: trace });
+const doctor = { provider: stripe(), on: { '*': trace } };
+export const sources = defineSources({ doctor, shop: { ...doctor, findTenant: trace } }, { onOutcome: trace });
 export const consumer = onceConsumer(trace, { onOutcome: trace });`;
 
 let aws: LocalAws;
@@ -63,11 +64,12 @@ it('passes with the two documented policies, runs no user code and leaves nothin
   const { ok, ...rest } = await deepDoctor(aws, await withPolicies('OperatorPolicyArn', 'SelfTestPolicyArn'));
 
   expect(rest).toEqual({ code: 0, warn: [], fail: [] });
-  expect(ok.slice(-12)).toEqual([
+  expect(ok.slice(-13)).toEqual([
     ...['receive', 'work', 'dispatch', 'sweep', 'consume'].map((role) =>
       expect.stringMatching(`^${role} function: version \\d.*, cold start \\d+ ms`),
     ),
     'route of doctor: a 2 MB non-ASCII body arrived unchanged',
+    'route of shop: a non-ASCII body arrived unchanged',
     'concurrent copies: 10 copies, 1 commit',
     'guarded read: a concurrent write cancelled the commit, and the handler ran again',
     'queued event: passed the queue, worker, stream and consumer',

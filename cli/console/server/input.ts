@@ -91,6 +91,8 @@ export const SAMPLE = v.strictObject({
   eventId: anyText,
   body: v.string(),
   times: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_SAMPLE_DELIVERIES)),
+  tenantName: v.optional(words),
+  secret: v.optional(text),
 });
 
 /** @throws HTTPException 400, naming the first invalid field. */

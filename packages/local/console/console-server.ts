@@ -5,6 +5,7 @@ import { createConnect } from '../../../cli/console/server/connect.ts';
 import { type ConsoleServer, listen } from '../../../cli/console/server/listen.ts';
 import { operatorName } from '../../../cli/terminal/terminal.ts';
 import { systemClock } from '../../../lambda/adapters/system.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { LocalAws } from '../local-aws.ts';
 import { stateOf } from '../state-file.ts';
 import { createDeliveryLog } from './delivery-log.ts';
@@ -29,12 +30,25 @@ export function startConsoleServer(aws: LocalAws, dynamodb: DynamoDBClient): Pro
     clock: systemClock,
     emulator: {
       state: async () => ({
-        sources: aws.sources.map(({ name, types }) => ({ name, url: aws.webhookUrl(name), types })),
+        sources: aws.sources.map(({ name, types, hasTenants }) => ({
+          name,
+          url: aws.webhookUrl(name),
+          types,
+          hasTenants,
+        })),
         counts: deliveries.counts(),
         deliveries: deliveries.latest(),
         tables: await Promise.all(inOrder(aws.tables).map(([key, name]) => viewTable(dynamodb, key, name))),
       }),
-      send: (sample) => sendSample(stateOf(aws), sample),
+      async send(sample) {
+        const result = await sendSample(stateOf(aws), sample);
+        // The link to a tenant's event needs the tenant's ID, which only the log has.
+        const [sent] = result.responses.flatMap(({ eventIds }) => eventIds);
+        const logged = deliveries
+          .latest()
+          .find(({ source, eventId }) => eventId === sent && withoutTenant(source) === sample.source);
+        return { ...result, source: logged?.source ?? result.source };
+      },
     },
   });
 }

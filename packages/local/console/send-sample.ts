@@ -18,7 +18,7 @@ const TIMEOUT_MS = 120_000;
  */
 export async function sendSample(
   state: LocalState,
-  { source, type, eventId, body, times }: Sample,
+  { source, type, eventId, body, times, tenantName, secret }: Sample,
 ): Promise<SampleResult> {
   const folder = await mkdtemp(join(tmpdir(), 'oncehook-sample-'));
   try {
@@ -28,9 +28,10 @@ export async function sendSample(
     const library = createRequire(resolve('package.json')).resolve('oncehook');
     const args = [resolve(library, '../../bin/oncehook.cjs'), 'send', '--json', `--times=${times}`];
     if (eventId !== '') args.push(`--id=${eventId}`);
+    if (tenantName !== undefined) args.push(`--tenant=${tenantName}`, '--secret-stdin');
     if (body.trim() !== '') args.push(`--file=${bodyFile}`);
 
-    const { output, notes } = await runNode([...args, '--', source, type], stateFile);
+    const { output, notes } = await runNode([...args, '--', source, type], stateFile, secret);
     const responses = output.filter((line) => line.startsWith('{"kind":"answer"')).map((line) => JSON.parse(line));
     if (responses.length === 0) throw new UserError(notes.join(' ') || 'Sending timed out. Check the emulator log.');
     return { source, notes, responses };
@@ -43,12 +44,18 @@ export async function sendSample(
  * Runs Node.js and returns its output. The exit code is ignored, because `oncehook send` also exits with an error for a
  * rejected delivery, whose response the console should show.
  */
-const runNode = (args: readonly string[], stateFile: string): Promise<{ output: string[]; notes: string[] }> =>
+const runNode = (
+  args: readonly string[],
+  stateFile: string,
+  input = '',
+): Promise<{ output: string[]; notes: string[] }> =>
   new Promise((done) => {
     const env = { ...process.env, ONCEHOOK_STATE_FILE: stateFile };
-    execFile(process.execPath, args, { env, timeout: TIMEOUT_MS }, (_error, stdout, stderr) =>
+    const { stdin } = execFile(process.execPath, args, { env, timeout: TIMEOUT_MS }, (_error, stdout, stderr) =>
       done({ output: stdout.split('\n'), notes: forTheForm(stderr).match(/.+/g) ?? [] }),
     );
+    // A command that exits without reading its input has already said why.
+    stdin?.on('error', () => {}).end(input);
   });
 
 /** Rewrites the command's messages to name the form's fields instead of flags. */

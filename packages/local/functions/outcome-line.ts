@@ -1,9 +1,11 @@
 import { LOG_FIELDS, OUTCOME_MESSAGE } from '../../../lambda/contract.ts';
+import { forTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { LogEntry } from './log-feed.ts';
 
 /** The fields of a log line that reports the outcome of an event, a delivery or an outbox message. */
 export interface OutcomeLine {
   readonly outcome: string;
+  /** The source, qualified with the tenant if the line has one. */
   readonly source: string;
   /** The event type, or the topic of an outbox message. */
   readonly type: string;
@@ -28,7 +30,7 @@ export function readOutcomeLine({ fields }: LogEntry): OutcomeLine | undefined {
   const duration = fields[LOG_FIELDS.durationMs];
   return {
     outcome,
-    source: text(LOG_FIELDS.source),
+    source: forTenant(text(LOG_FIELDS.source), text(LOG_FIELDS.tenant) || undefined),
     type: text(LOG_FIELDS.eventType) || text('topic'),
     eventId: text(LOG_FIELDS.eventId) || text('messageId'),
     reason: [LOG_FIELDS.reason, 'errorName', 'errorMessage'].map(text).filter(Boolean).join(': '),

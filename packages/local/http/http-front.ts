@@ -73,6 +73,8 @@ export async function startHttpFront(
     if (match === undefined) {
       if (path.endsWith('/') && matchRoute(api.routes, method, path.slice(0, -1)) !== undefined) {
         onWarning('A request got 404 because routes match exactly. Remove the trailing slash from the webhook URL.');
+      } else if (api.routes.some(({ key }) => key.endsWith(` ${path.replace(/\/$/, '')}/{tenant}`))) {
+        onWarning("A request got 404 because its source has tenants. Add the tenant's name to the webhook URL.");
       }
       return gatewayResponse(404, 'Not Found');
     }

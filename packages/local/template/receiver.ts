@@ -9,6 +9,8 @@ export interface SourceDescription {
   /** The preset's name. */
   readonly provider: string;
   readonly secret: SecretFormat;
+  /** Present if the source has `findTenant`. */
+  readonly hasTenants?: true;
   /** Event types that have a handler. */
   readonly types: readonly string[];
   /** The source's serialized definition, which lets the CLI use the source without loading the application. */
@@ -114,6 +116,7 @@ function decodeSource(source: Readonly<Record<string, unknown>>): SourceDescript
     provider: String(name),
     // The cast is safe because `decodeReceiver` has checked the metadata version.
     secret: secret as unknown as SecretFormat,
+    ...(source['hasTenants'] === true && { hasTenants: true }),
     types: listOf(source['types']).map(String),
     ...(typeof source['snapshot'] === 'string' && { snapshot: source['snapshot'] }),
   };

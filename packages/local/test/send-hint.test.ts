@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeSources } from '../../../lambda/authoring/describe-entry.ts';
 import { asyncScheme, defineSources, paypal, type Sources, stripe } from '../../../lambda/oncehook.ts';
-import { sendHint } from '../send-hint.ts';
+import { sendHint, shownUrl } from '../send-hint.ts';
 
 const on = { '*': async () => {} };
 const scheme = asyncScheme({ verify: async () => ({ kind: 'verified', secretIndex: 0 }) });
@@ -22,6 +22,16 @@ describe("the emulator's banner", () => {
       'Both are queued',
     );
     expect(hintFor(defineSources({ billing: { provider: stripe(), on } }))).toContain('see it applied once');
+  });
+
+  it("shows where a tenant's name goes, in the URL and in the command", () => {
+    const sources = defineSources({ shop: { provider: stripe(), findTenant: async () => undefined, on } });
+
+    expect(hintFor(sources)).toMatch(/^Add a tenant .* send shop invoice.paid --times 2 --tenant NAME$/s);
+    expect([{}, ...describeSources(sources)].map((source) => shownUrl('/shop', source))).toEqual([
+      '/shop',
+      '/shop/<tenant>',
+    ]);
   });
 
   it('suggests testReceiver if send cannot sign for any source', () => {

@@ -27,7 +27,8 @@ function SendForm({ sources }: Pick<EmulatorState, 'sources'>): VNode {
     error?: string;
     isSending?: boolean;
   }>({});
-  const types = sources.find(({ name }) => name === source)?.types.filter((type) => !type.includes('*')) ?? [];
+  const selected = sources.find(({ name }) => name === source);
+  const types = selected?.types.filter((type) => !type.includes('*')) ?? [];
 
   async function send(event: Event & { readonly currentTarget: HTMLFormElement }): Promise<void> {
     event.preventDefault();
@@ -61,6 +62,18 @@ function SendForm({ sources }: Pick<EmulatorState, 'sources'>): VNode {
               <option key={type} value={type} />
             ))}
           </datalist>
+          {selected?.hasTenants === true && (
+            <>
+              <label>
+                Tenant's name
+                <input name="tenantName" required placeholder="As in its URL" />
+              </label>
+              <label>
+                Tenant's secret
+                <input name="secret" type="password" required autocomplete="off" />
+              </label>
+            </>
+          )}
           <label>
             Event ID
             <input name="eventId" placeholder="Generated" />

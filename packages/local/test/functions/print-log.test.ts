@@ -18,6 +18,14 @@ describe('formatLogEntry', () => {
     expect(line).toBe('receive  duplicate    stripe  invoice.paid  evt_1  4 ms');
   });
 
+  it('shows the tenant with the source', () => {
+    const line = printed(
+      '{"message":"event outcome","outcome":"processed","source":"shop","tenant":"7","eventId":"1"}',
+    );
+
+    expect(line).toBe('receive  processed    shop/7  1');
+  });
+
   it('explains that an in-progress event is not a failure', () => {
     const line = printed('{"message":"event outcome","outcome":"in-progress","source":"s"}');
 

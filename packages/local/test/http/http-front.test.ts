@@ -42,6 +42,21 @@ describe('the HTTP API server', () => {
     expect(await response.text()).toBe('{"message":"Not Found"}');
   });
 
+  it("passes a tenant's name as a parameter, and explains a 404 for a URL without one", async () => {
+    const warnings: string[] = [];
+    const routeKey = 'ANY /webhooks/shop/{tenant}';
+    front = await startHttpFront(0, echo, (text) => warnings.push(text));
+    front.replace({ ...SPEC, routes: SPEC.routes.map((route) => ({ ...route, key: routeKey })) });
+    const url = `${front.url}/webhooks/shop`;
+
+    const found = await (await fetch(`${url}/%61cme`)).json();
+    const missed = await Promise.all(['', '/', '/a%2Fb'].map(async (rest) => (await fetch(url + rest)).status));
+
+    expect(found).toMatchObject({ routeKey, pathParameters: { tenant: 'acme' } });
+    expect(missed).toEqual([404, 404, 404]);
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("Add the tenant's name")));
+  });
+
   it('explains a 404 caused by a trailing slash', async () => {
     const warnings: string[] = [];
     front = await startHttpFront(0, echo, (text) => warnings.push(text));

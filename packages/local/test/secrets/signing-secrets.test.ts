@@ -38,6 +38,12 @@ describe('generated signing secrets', () => {
     expect(secrets['raw']).toEqual([expect.stringMatching(/^[0-9a-f]{128}$/)]);
   });
 
+  it('do not exist for a source with tenants', () => {
+    expect(Object.keys(readSigningSecrets(seeded(STRIPE, { ...GITHUB, hasTenants: true }), 'signing'))).toEqual([
+      'stripe',
+    ]);
+  });
+
   it('are kept when another source is added', () => {
     const store = seeded(STRIPE);
     const before = readSigningSecrets(store, 'signing');
