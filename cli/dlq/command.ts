@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../toolkit/context.ts';
 import { parseText, parseType } from '../toolkit/filter-values.ts';
-import { wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { type DiscardOptions, discard } from './discard.ts';
 import { type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { type RedriveOptions, redrive } from './redrive-command.ts';
@@ -27,6 +27,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
   const filter = (command: Command) =>
     command
       .option('--source <source>', 'only messages of this source')
+      .addOption(tenantOption('only messages of this tenant'))
       .option('--type <type>', 'only this event type or topic', parseType)
       .option('--tag <tag>', 'only events with this tag, or their outbox messages (needs history)', parseText)
       .option('--because <why>', 'only this reason, as shown by dlq list')
@@ -46,6 +47,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
   verb('show', 'show one message', 'print one JSON object')
     .description('Shows the metadata or the body of one message. The message stays in the queue.')
     .argument('<id>', 'event ID or one part of it, SOURCE#ID, outbox ID or SQS message ID')
+    .addOption(tenantOption('only messages of this tenant'))
     .option('--body', 'print only the body, as received')
     .option('--output <file>', 'write the body to a new file')
     .addHelpText('after', SHOW_HELP)

@@ -19,12 +19,12 @@ import { withLeftOutRepairs } from './left-out-repairs.ts';
 import { openDlq } from './open-dlq.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import { createRecordDiscard, type DiscardResult } from './record-discard.ts';
-import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
+import { deadLetterAsJson, deadLetterAsLine, nameOf, printTenantCounts } from './report.ts';
+import { findDeadLetters } from './select-by-id.ts';
 import {
   type ChoiceOptions,
   type DlqChoice,
   explainNoMatch,
-  findDeadLetters,
   listDeadLetters,
   MAX_MESSAGES,
   requireChoice,
@@ -171,6 +171,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const ask = async (deadLetters: readonly DeadLetter[]): Promise<void> => {
     if (options.possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
     preview(terminal, deadLetters, deadLetterAsLine);
+    if (options.tag !== undefined) printTenantCounts(terminal, deadLetters);
     if (name === 'events') {
       for (const warning of (await findHeldSequences(services, deadLetters)).values())
         terminal.note(`Warning: ${warning}`);

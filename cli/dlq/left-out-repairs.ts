@@ -2,12 +2,15 @@
  * `dlq list --source X` shows the repairs of X, but a redrive or discard leaves them. A command that was meant for events
  * must not decide about a repair.
  */
+import { forTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
-import { type DlqChoice, matchesId } from './select-messages.ts';
+import { matchesId } from './select-by-id.ts';
+import type { DlqChoice } from './select-messages.ts';
 
 /** Returns a choice that collects the repairs which it leaves out, and a function that prints the command for them. */
 export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?: string }>(
@@ -15,16 +18,17 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
   choice: Choice,
 ): readonly [choice: Choice, note: (terminal: Pick<Terminal, 'note'>) => void] {
   const { queue, id, type, tag, because, max, reason } = choice;
+  const { tenant } = splitSourceFilter(choice);
   const keys = new Set<string>();
   const onRepair: DlqChoice['onRepair'] = (deadLetter) => {
     if (id === undefined || matchesId(deadLetter, id)) keys.add(deadLetter.identity);
   };
 
   function note(terminal: Pick<Terminal, 'note'>): void {
-    for (const [source, { length }] of groupBy(keys, (key) => splitKey(key).source)) {
+    for (const [source, { length }] of groupBy(keys, (key) => withoutTenant(splitKey(key).source))) {
       const options = Object.entries({
         queue: queue === 'events' ? undefined : queue,
-        source,
+        source: forTenant(source, tenant),
         id,
         type,
         tag,

@@ -7,10 +7,10 @@ import { withHolds } from './held-in-inbox.ts';
 import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
 import { withHistory } from './parked-in-history.ts';
 import type { DlqName } from './read-dead-letter.ts';
-import { createTagFilter } from './select-by-tag.ts';
+import { createTagFilter, type TagFilter } from './select-by-tag.ts';
 import type { DlqFilter } from './select-messages.ts';
 
-export interface OpenDlq extends EventServices {
+export interface OpenDlq extends EventServices, Pick<TagFilter, 'isTenantsTag'> {
   readonly dlq: OperatorQueue;
   /** Runs `work` on the DLQ's messages, followed by the parked events that only history has, or by held messages. */
   hold<T>(hide: DurationMs, work: (held: HeldMessages, interruption: AbortSignal) => Promise<T>): Promise<T>;
@@ -42,10 +42,11 @@ export async function openDlq(
   const deployment = await openTarget(options, context);
   const dlq = await deployment.queue(`${options.queue}Dlq`);
   const services = await openEventServices(deployment, context.clock);
-  const byTag = await createTagFilter(services, options, context.terminal);
+  const { byTag, isTenantsTag } = await createTagFilter(services, options, context.terminal);
   return {
     ...services,
     dlq,
+    isTenantsTag,
     hold: (hide, work) =>
       holdDeadLetters(dlq, hide, context, (held, interruption) =>
         work(

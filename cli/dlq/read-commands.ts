@@ -17,10 +17,10 @@ import { isFromHistory } from './parked-in-history.ts';
 import { noteOtherQueues } from './parked-messages.ts';
 import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
+import { findDeadLetters } from './select-by-id.ts';
 import {
   type DlqFilter,
   explainNoMatch,
-  findDeadLetters,
   isFiltered,
   listDeadLetters,
   MAX_MESSAGES,
@@ -90,7 +90,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   });
   if (deadLetter === undefined) {
     await pointToWaiting(services, { ...options, id }, terminal);
-    throw noSuchMessage(id, options.queue);
+    throw noSuchMessage(id, options);
   }
 
   if (options.body !== true) {

@@ -1,5 +1,8 @@
+import { tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
+import { splitSourceFilter, tenantFieldOf } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { asJsonLine } from '../records/report.ts';
 import { runBulk } from '../toolkit/bulk.ts';
@@ -8,12 +11,12 @@ import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { visibleWindow } from '../toolkit/deployed-window.ts';
 import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { withLeftOutRepairs } from './left-out-repairs.ts';
-import { openDlq } from './open-dlq.ts';
+import { type OpenDlq, openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { type RedriveSelection, redriveDeadLetters } from './redrive.ts';
 import { describeOutcome, type RedriveOutcome, SUMMARIES } from './redrive-outcome.ts';
-import { nameOf } from './report.ts';
-import { type ChoiceOptions, explainNoMatch, requireChoice } from './select-messages.ts';
+import { nameOf, printTenantCounts } from './report.ts';
+import { type ChoiceOptions, explainNoMatch, listDeadLetters, requireChoice } from './select-messages.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
 export type RedriveOptions = ChoiceOptions & RedriveSelection;
@@ -22,13 +25,14 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
   const { terminal } = context;
   requireChoice(options);
   const [choice, noteRepairs] = withLeftOutRepairs('redrive', options);
-  const { deployment, dlq, hold, ...services } = await openDlq(options, context, 'write');
+  const { deployment, dlq, hold, isTenantsTag, ...services } = await openDlq(options, context, 'write');
   const queue = await deployment.queue(options.queue);
   const window =
     options.queue === 'events'
       ? await visibleWindow(deployment, terminal, 'only events parked as expired count as expired')
       : undefined;
   const depth = await dlq.depth();
+  if (isTenantsTag && options.id === undefined) await confirmTenants(hold, options, context);
   if (options.processExpired === true || options.processAmbiguous === true) {
     const question =
       'Expired or ambiguous messages may have been applied before and would be applied again. Redrive them?';
@@ -51,7 +55,14 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
         deadLetter.kind === 'event'
           ? `${deadLetter.envelope.source} ${deadLetter.envelope.eventId}`
           : deadLetter.identity;
-      terminal.print(asJsonLine({ name, messageId: deadLetter.message.messageId, ...outcome }));
+      terminal.print(
+        asJsonLine({
+          name,
+          ...tenantFieldOf(deadLetter.identity),
+          messageId: deadLetter.message.messageId,
+          ...outcome,
+        }),
+      );
     } else terminal.print(printable(`${nameOf(deadLetter)}  ${describeOutcome(outcome)}`));
     done += 1;
   };
@@ -85,4 +96,22 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
   }
   if (missed !== undefined) terminal.note(missed);
   return counts.size === 1 && missed === undefined && result === 'finished' ? EXIT.done : EXIT.unexpected;
+}
+
+/**
+ * Shows whose messages a tag selects, and asks unless the operator has named the tenant. A redrive sends messages as it
+ * reads them, so this reads the DLQ once more beforehand.
+ */
+async function confirmTenants(hold: OpenDlq['hold'], options: RedriveOptions, { terminal }: Context): Promise<void> {
+  const { seen: _, ...filter } = options;
+  const selected: Pick<DeadLetter, 'identity'>[] = [];
+  await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
+    for await (const deadLetters of listDeadLetters(held, filter))
+      selected.push(...deadLetters.map(({ identity }) => ({ identity })));
+    if (interruption.aborted) throw new UserError('Interrupted. Nothing was changed.');
+  });
+  printTenantCounts(terminal, selected);
+  const hasTenants = selected.some(({ identity }) => tenantOfKey(identity) !== undefined);
+  if (hasTenants && splitSourceFilter(options).tenant === undefined)
+    await confirm(terminal, 'Redrive these messages?', options.yes === true);
 }

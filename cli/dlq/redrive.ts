@@ -32,7 +32,8 @@ import { isFromHistory } from './parked-in-history.ts';
 import { type DeadLetter, isHeld, payloadHashOf } from './read-dead-letter.ts';
 import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
 import type { RedriveOutcome } from './redrive-outcome.ts';
-import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from './select-messages.ts';
+import { findDeadLetters } from './select-by-id.ts';
+import { type DlqChoice, listDeadLetters, MAX_MESSAGES } from './select-messages.ts';
 
 /** With each override, the operator accepts the risk that an event is applied a second time. */
 export interface RedriveOverrides {
@@ -294,7 +295,7 @@ export function toOutgoing(deadLetter: Readable, force: boolean): OutgoingMessag
       body: encodeEnvelope(asRedrive(envelope, force)),
       attributes: {},
       fifo: undefined,
-      tenant: envelope.source,
+      tenant: fairGroupOf(envelope.source),
     };
   }
   const { reason = 'receives' satisfies ParkReason, force: _, ...own } = message.attributes;

@@ -1,9 +1,13 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
+import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import type { Terminal } from '../base/ports.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
+import { tenantFieldOf } from '../base/source-filter.ts';
 import { shownError } from '../records/shown-text.ts';
+import { createTenantCounts } from '../toolkit/tenant-counts.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import { type DeadLetter, isHeld } from './read-dead-letter.ts';
 
@@ -21,7 +25,7 @@ export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: Failure
       const { body } = envelope;
       return {
         kind: 'event',
-        source: envelope.source,
+        ...splitTenant(envelope.source),
         eventId: envelope.eventId,
         types: envelope.types,
         reason: envelope.wait?.parked?.reason ?? null,
@@ -42,6 +46,7 @@ export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: Failure
       return {
         kind: 'outbox',
         id: deadLetter.name.id,
+        ...tenantFieldOf(deadLetter.name.id),
         topic: deadLetter.name.topic,
         ...(deadLetter.target === undefined ? {} : { target: deadLetter.target }),
         group: deadLetter.name.group ?? null,
@@ -78,6 +83,16 @@ export const nameOf = (deadLetter: DeadLetter): string =>
   deadLetter.kind === 'event'
     ? `${deadLetter.envelope.source} ${shellWord(deadLetter.envelope.eventId)}`
     : shellWord(deadLetter.identity);
+
+/** Shows whose messages a tag has selected. */
+export const printTenantCounts = (
+  terminal: Pick<Terminal, 'note'>,
+  selected: readonly Pick<DeadLetter, 'identity'>[],
+): void =>
+  createTenantCounts(
+    'message',
+    selected.map(({ identity }) => identity),
+  ).print(terminal);
 
 /** Formats every field except the body, one per line. */
 export function deadLetterAsText(

@@ -1,5 +1,7 @@
 /** Narrows a DLQ to one tag. Dead letters carry no tags, so history names the events that have it. */
+
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import { tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import type { Terminal } from '../base/ports.ts';
 import { type EventServices, requireHistory } from '../records/event-services.ts';
@@ -11,17 +13,20 @@ import type { HeldMessages } from './hold-messages.ts';
 import { readDeadLetter } from './read-dead-letter.ts';
 import type { DlqFilter } from './select-messages.ts';
 
-/**
- * Returns the function that keeps only the events with the filter's tag, or the outbox messages of those events.
- *
- * @throws UserError if there is a tag and history is off.
- */
+export interface TagFilter {
+  /** Whether a tenant's event has the tag. */
+  readonly isTenantsTag: boolean;
+  /** Keeps only the events with the tag, or the outbox messages of those events. */
+  readonly byTag: (held: HeldMessages) => HeldMessages;
+}
+
+/** @throws UserError if there is a tag and history is off. */
 export async function createTagFilter(
   services: EventServices,
   { tag: given, queue }: DlqFilter,
   terminal: Pick<Terminal, 'note'>,
-): Promise<(held: HeldMessages) => HeldMessages> {
-  if (given === undefined) return (held) => held;
+): Promise<TagFilter> {
+  if (given === undefined) return { isTenantsTag: false, byTag: (held) => held };
   const withHistory = requireHistory(services);
   const tag = await resolveTag(withHistory.history, given);
   await requireOneTag(withHistory.history, tag);
@@ -35,7 +40,7 @@ export async function createTagFilter(
     return keys.has(deadLetter.kind === 'outbox' ? eventOfMessage(deadLetter.name.id) : deadLetter.identity);
   }
 
-  return (held) => ({
+  const byTag: TagFilter['byTag'] = (held) => ({
     ...held,
     async next() {
       // An empty batch means the end of the queue.
@@ -46,4 +51,5 @@ export async function createTagFilter(
       }
     },
   });
+  return { isTenantsTag: [...keys].some((key) => tenantOfKey(key) !== undefined), byTag };
 }

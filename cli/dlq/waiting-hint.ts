@@ -1,7 +1,9 @@
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { forTenant, tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
+import { matchesSource, type SourceFilter, sourceFlags, splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { type EventServices, requireHistory } from '../records/event-services.ts';
 import { splitKey, summaryOf } from '../records/event-summary.ts';
@@ -39,29 +41,31 @@ export async function pointToWaiting(
 
 async function pointToTagged(
   services: EventServices,
-  { tag: given, queue }: DlqChoice,
+  { tag: given, queue, ...filter }: DlqChoice,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
   if (given === undefined || (await describeOtherReader(services)) !== undefined) return;
   const tag = await resolveTag(requireHistory(services).history, given);
-  const messages = await findMatchingMessages(services, { tag }, 'attempted');
+  const { tenant } = splitSourceFilter(filter);
+  const tagged = await findMatchingMessages(services, { tag }, 'attempted');
+  const messages = tagged.filter(({ id }) => matchesSource(id, { tenant }));
   const parked = messages.filter(({ status }) => status === 'parked').length;
   if (parked > 0 && queue !== 'outbox')
     terminal.note(`Left out: ${plural(parked, 'parked outbox message')}. To select messages, add --queue outbox.`);
   if (parked === messages.length) return;
   const waiting = plural(messages.length - parked, 'waiting outbox message');
-  const park = suggest(`events park --messages --tag ${shellWord(tag)}`);
+  const park = suggest(`events park --messages --tag ${shellWord(tag)}${sourceFlags({ tenant })}`);
   terminal.note(printable(`Left out: ${waiting}. To move messages to the DLQ, run: ${park}`));
 }
 
 async function pointToMessages(
   services: EventServices,
-  { id = '', source, queue }: DlqChoice,
+  { id = '', queue, ...filter }: DlqChoice,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
   const { deployment, inbox } = services;
-  const names = queue !== 'events' ? [] : source === undefined ? deployment.sourceNames : [source];
-  const parked = await Promise.all(names.map((name) => inbox.read(keyOf(name, id))))
+  const keys = queue === 'events' ? keysOf(deployment, filter, id) : [];
+  const parked = await Promise.all(keys.map((key) => inbox.read(key)))
     .then((rows) => rows.flatMap((row) => (row === undefined ? [] : summaryOf({ record: undefined, inbox: row }))))
     .then((events) => withConsumerStatus(services, events))
     .then((events) => events.flatMap(({ messages = [] }) => messages.filter(({ status }) => status === 'parked')))
@@ -76,24 +80,33 @@ async function pointToMessages(
   if (parked.length === 0) await noteOtherQueues(services, queue, terminal);
 }
 
-/** The inbox key of an event in one source. `id` may already start with that source. */
-const keyOf = (source: string, id: string): string =>
-  inboxKey(source, inboxEventId(id.startsWith(inboxKey(source, '')) ? splitKey(id).eventId : id));
+/** The inbox keys that `id` can mean in the selected sources. It may already start with a source, and with a tenant. */
+function keysOf({ sourceNames }: EventServices['deployment'], filter: SourceFilter, id: string): readonly string[] {
+  const { source, tenant } = splitSourceFilter(filter);
+  return (source === undefined ? sourceNames : [source]).map((name) => {
+    const isKey = id.includes('#') && matchesSource(id, { source: name });
+    const qualified = forTenant(name, tenant ?? (isKey ? tenantOfKey(id) : undefined));
+    return inboxKey(qualified, inboxEventId(isKey ? splitKey(id).eventId : id));
+  });
+}
 
-async function hintFor({ deployment, inbox }: EventServices, { id, source }: DlqChoice): Promise<string | undefined> {
+async function hintFor(
+  { deployment, inbox }: EventServices,
+  { id, source, tenant }: DlqChoice,
+): Promise<string | undefined> {
   const advice = (options: string, ...name: readonly string[]): string =>
     `Use \`${suggest(`events retry${options}`, ...name)}\` for an attempt now, or \`${suggest(`events park${options}`, ...name)}\` to stop the retries.`;
   if (id === undefined) {
-    const matchesSource = (key: string): boolean =>
-      source === undefined ? !isOwnSource(splitKey(key).source) : splitKey(key).source === source;
+    const isSelected = (key: string): boolean =>
+      (source !== undefined || !isOwnSource(splitKey(key).source)) && matchesSource(key, { source, tenant });
     for await (const keys of inbox.attentionPages('failed')) {
-      if (keys.some(matchesSource))
-        return `Events that are waiting for a retry are not in the DLQ. ${advice(source === undefined ? ' --all' : ` --source ${shellWord(source)}`)}`;
+      if (keys.some(isSelected))
+        return `Events that are waiting for a retry are not in the DLQ. ${advice(sourceFlags({ source, tenant }) || ' --all')}`;
     }
     return undefined;
   }
-  for (const name of source === undefined ? deployment.sourceNames : [source]) {
-    const row = (await inbox.read(keyOf(name, id)))?.row;
+  for (const key of keysOf(deployment, { source, tenant }, id)) {
+    const row = (await inbox.read(key))?.row;
     if (row?.status === 'failed')
       return `This event is waiting for a retry, so it is not in the DLQ. ${advice('', row.source, row.eventId)}`;
   }

@@ -1,14 +1,16 @@
 import { type Command, Option } from 'commander';
+import { tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { OutboxRow, PendingState } from '../../lambda/core/outbox/outbox-row.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { createSeenValues } from '../base/seen-values.ts';
+import { matchesSource, tenantFieldOf } from '../base/source-filter.ts';
 import { runBulk } from '../toolkit/bulk.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
-import { type RedrivenRow, redriveAll, redriveOne } from './redrive.ts';
+import { openTarget, type TargetOptions, tenantOption, withTargetOptions } from '../toolkit/options.ts';
+import { idOf, type RedrivenRow, redriveAll, redriveOne } from './redrive.ts';
 
 const STATES: readonly PendingState[] = ['new', 'retry', 'stuck'];
 
@@ -24,14 +26,16 @@ export function addOutboxCommand(program: Command, context: Context, end: (code:
     .summary('list unsent messages')
     .description('List committed messages that have not reached the outbox queue. Payloads are not shown.')
     .addOption(new Option('--state <state>', 'filter by state').choices([...STATES]))
+    .addOption(tenantOption('filter by tenant'))
     .addHelpText('after', PENDING_HELP)
-    .action(async (options: TargetOptions & { readonly state?: PendingState }) => end(await pending(options, context)));
+    .action(async (options: PendingOptions) => end(await pending(options, context)));
 
   withTargetOptions(outbox.command('redrive'), 'print one JSON object per line')
     .summary('retry stuck messages')
     .description('Reschedule stuck messages. The next sweep sends them within about a minute.')
     .option('--id <outbox-id>', 'retry one message: <source>#<event ID>#<n>')
     .option('--all', 'retry all stuck messages')
+    .addOption(tenantOption('only messages of this tenant'))
     .addHelpText('after', REDRIVE_HELP)
     .action(async (options: RedriveOptions) => end(await redrive(options, context)));
 }
@@ -64,18 +68,22 @@ Examples:
   npx oncehook outbox redrive --id 'stripe#evt_1PqZ#1'
   npx oncehook outbox redrive --all --stack Webhooks --json`;
 
-async function pending(
-  options: TargetOptions & { readonly state?: PendingState },
-  context: Context,
-): Promise<ExitCode> {
+interface PendingOptions extends TargetOptions {
+  readonly state?: PendingState;
+  readonly tenant?: string;
+}
+
+async function pending(options: PendingOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const outbox = await (await openTarget(options, context)).outbox();
   terminal.note(describeScan('outbox', await outbox.size()));
-  const seen = createSeenValues('message', { state: options.state });
+  const { state, tenant } = options;
+  const seen = createSeenValues('message', { state, tenant });
   let listed = 0;
   for await (const page of outbox.scan()) {
-    for (const row of page) seen.add({ state: stateOf(row) });
-    for (const row of page.filter((each) => options.state === undefined || stateOf(each) === options.state)) {
+    for (const row of page) {
+      seen.add({ state: stateOf(row), tenant: tenantOfKey(idOf(row)) });
+      if ((state !== undefined && stateOf(row) !== state) || !matchesSource(idOf(row), { tenant })) continue;
       if (listed === 0 && options.json !== true) terminal.print(HEADER);
       listed += 1;
       terminal.print(options.json === true ? JSON.stringify(asJson(row)) : asText(row));
@@ -100,11 +108,12 @@ function asText(row: OutboxRow): string {
 }
 
 function asJson(row: OutboxRow) {
-  if (row.kind === 'unreadable') return row;
+  if (row.kind === 'unreadable') return { ...row, ...tenantFieldOf(row.id) };
   const { id, topic, group, state, attempts, createdAt, dueAt } = row.message;
   return {
     kind: 'owed',
     id,
+    ...tenantFieldOf(id),
     topic,
     group: group ?? null,
     state,
@@ -117,26 +126,39 @@ function asJson(row: OutboxRow) {
 interface RedriveOptions extends TargetOptions {
   readonly id?: string;
   readonly all?: true;
+  readonly tenant?: string;
 }
 
 async function redrive(options: RedriveOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
-  const { id } = options;
-  if ((id === undefined) === (options.all === undefined)) {
+  const { id, all, tenant } = options;
+  if (id === undefined ? (all ?? tenant) === undefined : all !== undefined) {
     throw new UserError('Pass either --id OUTBOX-ID or --all.');
   }
+  if (id !== undefined && !matchesSource(id, { tenant }))
+    throw new UserError("That is not the ID of one of this tenant's messages, which start with SOURCE/TENANT#.");
   const outbox = await (await openTarget(options, context)).outbox();
   if (id === undefined) terminal.note(describeScan('outbox', await outbox.size()));
+  const seen = createSeenValues('stuck message', { tenant });
+  function isSelected(stuckId: string): boolean {
+    seen.add({ tenant: tenantOfKey(stuckId) });
+    return matchesSource(stuckId, { tenant });
+  }
   let due = 0;
   let left = 0;
   const summary = (): string => `${due} rescheduled${left === 0 ? '' : `, ${left} skipped`}`;
   const result = await runBulk(context, { summary }, async ({ interruption, advance }) => {
-    for await (const row of id === undefined ? redriveAll(outbox, interruption) : [await redriveOne(outbox, id)]) {
+    for await (const row of id === undefined
+      ? redriveAll(outbox, interruption, isSelected)
+      : [await redriveOne(outbox, id)]) {
       if (row.ending === 'due') due += 1;
       else left += 1;
-      terminal.print(options.json === true ? JSON.stringify({ kind: 'redriven', ...row }) : describe(row));
+      terminal.print(
+        options.json === true ? JSON.stringify({ kind: 'redriven', ...row, ...tenantFieldOf(row.id) }) : describe(row),
+      );
       advance();
     }
+    if (due + left === 0 && !interruption.aborted) seen.explain(terminal);
     return id === undefined && interruption.aborted ? 'interrupted' : 'finished';
   });
   return left === 0 && result === 'finished' ? EXIT.done : EXIT.unexpected;

@@ -16,6 +16,8 @@ export interface RedrivenRow {
   readonly ending: 'due' | 'changed' | 'unreadable';
 }
 
+export const idOf = (row: OutboxRow): string => (row.kind === 'pending' ? row.message.id : row.id);
+
 /** Reschedules one message. @throws UserError when it is absent or not stuck. */
 export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<RedrivenRow> {
   const row = await outbox.read(id);
@@ -29,11 +31,15 @@ export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<Re
   return makeDue(outbox, row);
 }
 
-/** Reschedules every stuck row as the scan finds it. An interruption stops it between rows. */
-export async function* redriveAll(outbox: OperatorOutbox, interruption: AbortSignal): AsyncIterable<RedrivenRow> {
+/** Reschedules every selected stuck row as the scan finds it. An interruption stops it between rows. */
+export async function* redriveAll(
+  outbox: OperatorOutbox,
+  interruption: AbortSignal,
+  isSelected = (_id: string): boolean => true,
+): AsyncIterable<RedrivenRow> {
   for await (const row of inTurn(scanRows(outbox), { interruption })) {
     const isStuck = row.kind === 'pending' ? row.message.state === 'stuck' : row.isStuck;
-    if (isStuck) yield await makeDue(outbox, row);
+    if (isStuck && isSelected(idOf(row))) yield await makeDue(outbox, row);
   }
 }
 

@@ -165,3 +165,26 @@ describe('redriving stuck messages', () => {
     expect(await rows()).toEqual(before);
   });
 });
+
+describe('stuck messages of two tenants', () => {
+  beforeEach(async () => {
+    for (const id of ['shop/acme#1001#1', 'shop/beta#1001#1']) await stuck(1, { id });
+  });
+  const states = async () => [...(await rows())].map(([id, row]) => `${id} ${row['state']}`).sort();
+
+  it('are listed by --tenant, which names the tenants if it matches none', async () => {
+    expect((await run('pending', '--tenant', 'acme', '--json')).json()).toMatchObject([{ tenant: 'acme' }]);
+    expect((await run('pending', '--tenant', 'acm')).noted).toContain('  tenant: acme (1), beta (1)');
+  });
+
+  it('are rescheduled for one tenant by --tenant', async () => {
+    expect((await run('redrive', '--tenant', 'acme', '--json')).json()).toMatchObject([{ tenant: 'acme' }]);
+    expect(await states()).toEqual(['shop/acme#1001#1 retry', 'shop/beta#1001#1 stuck']);
+  });
+
+  it("stay stuck if --tenant is mistyped, or is not the ID's tenant", async () => {
+    expect((await run('redrive', '--tenant', 'acm')).noted).toContain('  tenant: acme (1), beta (1)');
+    expect((await run('redrive', '--tenant', 'acme', '--id', 'shop/beta#1001#1')).code).toBe(1);
+    expect(await states()).toEqual(['shop/acme#1001#1 stuck', 'shop/beta#1001#1 stuck']);
+  });
+});

@@ -1,0 +1,92 @@
+/**
+ * Selects DLQ messages by ID. Event IDs are unique only within a source, so an ID without its source can match several
+ * events. In that case nothing is selected, and the error lists the matches. Detecting this requires reading the whole
+ * DLQ first.
+ *
+ * An ID selects a tenant's message only if the tenant is named, even if there is no other match. A tenant chooses its
+ * event IDs, so it can imitate the ID or the key of the event that the operator means.
+ */
+
+import { eventOfMessage, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
+import { splitKey } from '../records/event-summary.ts';
+import type { HeldMessages } from './hold-messages.ts';
+import type { DeadLetter } from './read-dead-letter.ts';
+import { type DlqFilter, listDeadLetters } from './select-messages.ts';
+
+/** The most IDs to list in an error message. Thousands of tenants can share one. */
+const MOST_NAMED = 20;
+
+/**
+ * Finds all messages that match `id`, including duplicates of one event. Returns none if the search was interrupted.
+ *
+ * @throws UserError if `id` lacks its tenant, matches more than one event, or matches none in a search that missed messages.
+ */
+export async function findDeadLetters(
+  held: HeldMessages,
+  filter: DlqFilter,
+  id: string,
+  interruption: AbortSignal,
+): Promise<readonly DeadLetter[]> {
+  const exact: DeadLetter[] = [];
+  const bare: DeadLetter[] = [];
+  for await (const deadLetters of listDeadLetters(held, filter)) {
+    exact.push(...deadLetters.filter((deadLetter) => isNamed(deadLetter, id)));
+    bare.push(...deadLetters.filter((deadLetter) => hasPart(deadLetter, id)));
+  }
+  if (interruption.aborted) return [];
+  if (exact.length > 0) return exact;
+  const missed = held.missed();
+  if (bare.length === 0 && missed !== undefined) {
+    const notFound = `Message not found in the part of the DLQ that was read: ${printable(shellWord(id))}.`;
+    throw new UserError(`${notFound} ${missed}`);
+  }
+  const identities = [...new Set(bare.map(({ identity }) => identity))];
+  const lacksTenant =
+    splitSourceFilter(filter).tenant === undefined &&
+    bare.some((deadLetter) => tenantOfKey(deadLetter.identity) !== undefined && !hasKey(deadLetter, id));
+  if (identities.length <= 1 && !lacksTenant) return bare;
+  const names = identities.slice(0, MOST_NAMED).map((identity) => printable(shellWord(identity)));
+  const shown = [...names, ...(identities.length > MOST_NAMED ? ['…'] : [])].join(', ');
+  const noun = filter.queue === 'events' ? 'event' : 'message';
+  throw new UserError(
+    lacksTenant
+      ? `This ID needs its tenant. It matches: ${shown}. Use one of these IDs, or add --tenant. Nothing was changed.`
+      : `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs. Nothing was changed.`,
+  );
+}
+
+/** Whether `--id` can select the message. */
+export const matchesId = (deadLetter: DeadLetter, id: string): boolean =>
+  isNamed(deadLetter, id) || hasPart(deadLetter, id);
+
+/** Whether `id` is the message's `<source>#<event ID>`, outbox ID or SQS message ID. */
+const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
+  [deadLetter.message.messageId, deadLetter.identity].includes(id) ||
+  (deadLetter.kind === 'outbox' && deadLetter.name.id === id);
+
+/**
+ * Whether `id` is the event ID or one part of it, or a key without its tenant. Other events may share those. A part
+ * that is the event's type does not count. An outbox message also matches the ID or key of the event that emitted it.
+ */
+const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
+  hasKey(deadLetter, id) ||
+  hasKey(deadLetter, id, plainKeyOf) ||
+  (deadLetter.kind === 'outbox' && splitKey(eventOfMessage(deadLetter.name.id)).eventId === id) ||
+  (deadLetter.kind === 'event' &&
+    (deadLetter.envelope.eventId === id ||
+      (!deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id))));
+
+/** Whether `id` is the message's key or its first parts, or the key of its event, after `spell` has rewritten them. */
+const hasKey = (deadLetter: DeadLetter, id: string, spell = (key: string): string => key): boolean =>
+  idPrefixOf(spell(deadLetter.identity)).startsWith(idPrefixOf(id)) ||
+  (deadLetter.kind === 'outbox' && [deadLetter.name.id, eventOfMessage(deadLetter.name.id)].map(spell).includes(id));
+
+function plainKeyOf(key: string): string {
+  const { source, eventId } = splitKey(key);
+  return tenantOfKey(key) === undefined ? key : inboxKey(withoutTenant(source), eventId);
+}
