@@ -47,7 +47,7 @@ async function twoReleases() {
     runs,
     put: (name: string) => h.queues.put(EVENTS, encodeEnvelope(envelopeOf(name, '1001', h.clock.now()))),
     /** Gives the previous worker one message, and returns whether it kept that message. */
-    async isKeptByPrevious(queue = EVENTS): Promise<boolean> {
+    async isKeptByPrevious(queue: string = EVENTS): Promise<boolean> {
       const message = h.queues.receive(queue, 720_000);
       if (message === undefined) throw new Error('no message is visible');
       const { batchItemFailures } = await work({ Records: [message] }, invocationOf(h));
