@@ -25,11 +25,20 @@ import type {
 import type { Strictness } from './core/handler/hooks.ts';
 import type { Claim } from './core/inbox/claim.ts';
 import type { EncodedWrite } from './core/inbox/commit-request.ts';
-import { bodyEventId, inboxEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from './core/inbox/inbox-key.ts';
+import {
+  bodyEventId,
+  consumerEventId,
+  inboxEventId,
+  inboxKey,
+  OUTBOX_SOURCE,
+  sha256Hex,
+} from './core/inbox/inbox-key.ts';
 import type { EventOrder } from './core/inbox/order.ts';
 import { decodeStepRecord, encodeStepRecord, finishedSteps, type StepRecord } from './core/inbox/step-record.ts';
+import { forTenant, isTenantName, tenantOfKey } from './core/inbox/tenant-keys.ts';
 import type { Invocation } from './core/ports.ts';
 import { epochMs, milliseconds, plus, toIso } from './core/time.ts';
+import { UserError } from './core/user-error.ts';
 import { handle } from './process/handler/handle.ts';
 import { readInput } from './process/handler/handler-input.ts';
 import { createReads } from './process/handler/reads.ts';
@@ -47,6 +56,8 @@ export interface Sample<Body> {
   readonly type?: string;
   /** @default 'test' */
   readonly source?: string;
+  /** The tenant's ID, as `findTenant` returns it. @default none */
+  readonly tenant?: string;
   /** Request headers, with lowercase names. @default none */
   readonly headers?: Readonly<Record<string, string>>;
   /** @default 2026-01-01T00:00:00Z */
@@ -167,8 +178,10 @@ const PRINT: ReportDeps = {
 /** A test message. Only `payload` is required. */
 export interface MessageSample<Payload> {
   readonly payload: Payload;
-  /** @default 'test#sample#1' */
+  /** @default 'test#sample#1', or 'test/<tenant>#sample#1' */
   readonly id?: string;
+  /** The ID of the tenant whose event emitted the message. @default the tenant in `id`, if any */
+  readonly tenant?: string;
   /** @default the consumer's topic if its map has only one, and otherwise 'sample' */
   readonly topic?: string;
   readonly group?: string;
@@ -180,12 +193,16 @@ export interface MessageSample<Payload> {
  * @example
  * const attempted = await attemptMessage(consumer, { payload: { account: 'acct-1' } });
  */
-export const attemptMessage = <Payload>(
+export async function attemptMessage<Payload>(
   consumer: Consumer<Payload>,
-  { payload, id = 'test#sample#1', topic = defaultTopic(consumer), group }: MessageSample<Payload>,
+  sample: MessageSample<Payload>,
   options: AttemptOptions = {},
-): Promise<Attempt> =>
-  attempt(
+): Promise<Attempt> {
+  const { payload, tenant, topic = defaultTopic(consumer), group } = sample;
+  const { id = `${qualify('test', tenant)}#sample#1` } = sample;
+  if (tenant !== undefined && tenantOfKey(id) !== tenant)
+    throw new UserError(`attemptMessage: id must name the tenant, as in ${qualify('shop', tenant)}#1001#1.`);
+  return attempt(
     messageRule(consumer.handle, { id, topic, group }),
     { body: payload, id, type: topic, source: OUTBOX_SOURCE },
     {
@@ -194,6 +211,13 @@ export const attemptMessage = <Payload>(
       ignoreWarnings: options.ignoreWarnings ?? consumer.ignoreWarnings,
     },
   );
+}
+
+/** @throws UserError for an ID that `findTenant` could not return. */
+function qualify(source: string, tenant: string | undefined): string {
+  if (tenant === undefined || isTenantName(tenant)) return forTenant(source, tenant);
+  throw new UserError('tenant must have 1 to 100 letters, digits, dots, hyphens and underscores.');
+}
 
 function defaultTopic({ handle }: Consumer): string {
   const [first = 'sample', ...others] = topicsOf(handle)?.keys() ?? [];
@@ -226,10 +250,12 @@ const decodeResult = (result: AttributeValue | undefined): HandlerResult | undef
 const DEFAULT_RECEIPT = new Date('2026-01-01T00:00:00Z');
 
 function claimFor(sample: Sample<unknown>, options: AttemptOptions): Claim {
-  const { source = 'test', type = 'sample', headers = {}, occurredAt, receivedAt = DEFAULT_RECEIPT } = sample;
+  const source = qualify(sample.source ?? 'test', sample.tenant);
+  const { type = 'sample', headers = {}, occurredAt, receivedAt = DEFAULT_RECEIPT } = sample;
   const rawBody = Buffer.from(stringifyJson(sample.body as JsonValue));
   const bodyHash = sha256Hex(rawBody);
-  const eventId = sample.id === undefined ? bodyEventId(bodyHash) : inboxEventId(sample.id);
+  const toEventId = source === OUTBOX_SOURCE ? consumerEventId : inboxEventId;
+  const eventId = sample.id === undefined ? bodyEventId(bodyHash) : toEventId(sample.id);
   const finishedAt = toIso(epochMs(receivedAt.getTime()));
   const finished = Object.entries(options.finishedSteps ?? {}).map(([name, value]): readonly [string, StepRecord] => [
     name,

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import { type Handler, RetryLater } from '../../lambda/oncehook.ts';
-import { attempt } from '../../lambda/testing.ts';
+import { type Handler, onceConsumer, RetryLater, type Work } from '../../lambda/oncehook.ts';
+import { attempt, attemptMessage } from '../../lambda/testing.ts';
 
 const mailing: Handler<{ readonly to: string }> = async (event, work) => {
   const mail = await work.step('mail', async (key) => ({ id: `mail-${key.slice(0, 4)}` }));
@@ -87,5 +87,34 @@ describe('attempt', () => {
 
     expect((await attempt({ handle: mailing, schema }, { body: { to: 'a' } })).outcome).toBe('committed');
     expect((await attempt({ handle: mailing, schema }, { body: { to: 1 as never } })).outcome).toBe('permanent');
+  });
+});
+
+describe('a sample with a tenant', () => {
+  const report = async ({ tenant }: { readonly tenant?: string | undefined }, work: Pick<Work, 'step'>) => ({
+    tenant,
+    key: await work.step('call', async (key) => key, { key: 'event-id' }),
+  });
+
+  it("gives the handler the tenant, and the tenant's idempotency keys", async () => {
+    const { result } = await attempt(report, { body: {}, id: '1001', tenant: 'acme' });
+
+    expect(result).toEqual({ tenant: 'acme', key: 'acme/1001' });
+  });
+
+  it.each([{ tenant: 'acme' }, { id: `shop/acme#${'1'.repeat(256)}#1` }])(
+    'gives the consumer the tenant',
+    async (sample) => {
+      const { result } = await attemptMessage(onceConsumer(report), { payload: {}, ...sample });
+
+      expect(result).toEqual({ tenant: 'acme', key: expect.stringContaining('/acme#') });
+    },
+  );
+
+  it('is rejected if the tenant is invalid, or differs from that of the message ID', async () => {
+    const message = { payload: {}, id: 'shop#1#1', tenant: 'acme' };
+
+    await expect(attempt(report, { body: {}, tenant: 'a#b' })).rejects.toThrow('tenant must have 1 to 100');
+    await expect(attemptMessage(onceConsumer(report), message)).rejects.toThrow('as in shop/acme#1001#1');
   });
 });

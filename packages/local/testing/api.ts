@@ -84,12 +84,27 @@ export interface TestSendOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** The query string of the provider's request, without the question mark. */
   readonly query?: string;
+  /**
+   * The tenant's name in the URL, which a source with `findTenant` requires. Every `send` calls `findTenant` again, so a
+   * change to a tenant takes effect at once.
+   *
+   * @default the tenant ID of an exported event
+   */
+  readonly tenant?: string;
+  /**
+   * The secret with which the tenant signs. The response is 401 unless `findTenant` returns it.
+   *
+   * @default a secret that `findTenant` returns
+   */
+  readonly secret?: string;
 }
 
 /** The outcome of one pass of an event or consumed message through the pipeline. */
 export interface TestOutcome {
   /** The source's name, or `outbox:` for a consumed message. */
   readonly source: string;
+  /** The tenant's ID. Absent for a source without `findTenant`. */
+  readonly tenant?: string;
   readonly id: string;
   /** The event type or message topic. */
   readonly type: string;
@@ -128,6 +143,8 @@ export interface TestMessage {
   readonly topic: string;
   readonly payload: unknown;
   readonly group?: string;
+  /** The tenant of the event that emitted it. Absent for a source without `findTenant`. */
+  readonly tenant?: string;
 }
 
 /** One copy of an event or message that a target accepted. */
@@ -136,6 +153,8 @@ export interface TestPublished {
   /** The key by which a reader deduplicates. */
   readonly key: string;
   readonly source: string;
+  /** The tenant's ID. Absent for a source without `findTenant`. */
+  readonly tenant?: string;
   /** The event type or message topic. */
   readonly type: string;
   /** The JSON text that was sent. */
@@ -164,8 +183,10 @@ export interface TestReceiver<Table extends string = string> {
   /**
    * Queues one of a source's `repairs` for every processed event that it has a handler for, as `oncehook events repair`
    * does. Call `drain()` to run it. Its outcomes have the source `repair:<name>:<source>`.
+   *
+   * @param options `tenant` is the ID of the only tenant to repair. By default, all of the source's tenants are repaired.
    */
-  repair(name: string, source: string): void;
+  repair(name: string, source: string, options?: { readonly tenant?: string }): void;
   /** Makes the next `times` sends to a target fail, or by default all of them. Pass 0 to end the outage. */
   failTarget(target: string, times?: number): void;
   /** Puts items into a table. */

@@ -1,5 +1,6 @@
 /** The faults that a schedule can inject into an attempt, and their descriptions in a failure report. */
 import { OUTBOX_SOURCE, sourceOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
+import { tenantOfKey } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { Checkpoint } from '../../../lambda/core/ports.ts';
 
 /** A pause (hold) or crash that is injected into the first attempt of an event or message that reaches `point`. */
@@ -32,5 +33,7 @@ export function describeFault({ action, point, key, which }: Fault, sql = ''): s
 /** Returns the name that a failure report uses for the event or message with this inbox key. */
 export function nameOf(key: string): string {
   const id = key.slice(key.indexOf('#') + 1);
-  return sourceOfMessage(key) === OUTBOX_SOURCE ? `The consumer of ${id}` : id;
+  if (sourceOfMessage(key) === OUTBOX_SOURCE) return `The consumer of ${id}`;
+  const tenant = tenantOfKey(key);
+  return tenant === undefined ? id : `${id} of ${tenant}`;
 }

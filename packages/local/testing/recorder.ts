@@ -1,5 +1,6 @@
 import { adviceFor, isHandlerWarning } from '../../../lambda/core/event-warning.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
+import { splitTenant, tenantFieldOf } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry, OutboxTelemetry, Telemetry } from '../../../lambda/core/ports.ts';
 import type { TestOutcome, TestResponse } from './api.ts';
@@ -30,7 +31,7 @@ export function createRecorder(
   let first: Summary | undefined;
   let firstWarnings: readonly string[] = [];
 
-  function record(subject: Omit<TestOutcome, keyof Summary>, ended: EventOutcome): void {
+  function record(subject: Omit<TestOutcome, keyof Summary | 'warnings'>, ended: EventOutcome): void {
     const summary: Summary = {
       outcome: ended.kind,
       ...('because' in ended && { reason: ended.because }),
@@ -39,7 +40,8 @@ export function createRecorder(
     };
     const warnings = (ended.kind === 'processed' && ended.warnings) || [];
     if (first === undefined) [first, firstWarnings] = [summary, warnings];
-    for (const warning of warnings) warn(adviceFor(warning), { source: subject.source, id: subject.id, warning });
+    const { type: _, ...name } = subject;
+    for (const warning of warnings) warn(adviceFor(warning), { ...name, warning });
     const others = warnings.filter((warning) => !isHidden(warning));
     const outcome =
       others.length > 0
@@ -53,8 +55,9 @@ export function createRecorder(
     outcomes,
     summary: () => first ?? { outcome: 'none' },
     warnings: () => firstWarnings,
-    eventEnded: ({ source, eventId, type }, outcome) => record({ source, id: eventId, type }, outcome),
-    messageEnded: ({ id, topic }, outcome) => record({ source: OUTBOX_SOURCE, id, type: topic }, outcome),
+    eventEnded: ({ source, eventId, type }, outcome) => record({ ...splitTenant(source), id: eventId, type }, outcome),
+    messageEnded: ({ id, topic }, outcome) =>
+      record({ source: OUTBOX_SOURCE, ...tenantFieldOf(id), id, type: topic }, outcome),
     deliveryRejected(_request, rejection) {
       first = { outcome: 'rejected', reason: 'reason' in rejection ? rejection.reason : rejection.kind };
     },

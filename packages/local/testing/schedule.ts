@@ -1,6 +1,7 @@
 /** One schedule of `testSchedules`: how to run it, and how to describe it. */
 
-import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
+import { inboxKey, OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
+import { forTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { routeInterleaves } from '../../../lambda/core/interleave.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { ScheduledEvent, TestReceiver } from './api.ts';
@@ -46,8 +47,10 @@ export async function play(
   let reported = receiver.outcomes.length;
 
   function report(...more: readonly string[]): void {
-    for (const { source, id, type, outcome, error } of receiver.outcomes.slice(reported)) {
-      const step = `${nameOf(inboxKey(source, id))} (${type}): ${outcome}${error === undefined ? '' : ` (${error.message})`}`;
+    for (const { source, tenant, id, type, outcome, error } of receiver.outcomes.slice(reported)) {
+      // A message's ID already names its tenant.
+      const key = inboxKey(source === OUTBOX_SOURCE ? source : forTenant(source, tenant), id);
+      const step = `${nameOf(key)} (${type}): ${outcome}${error === undefined ? '' : ` (${error.message})`}`;
       if (!steps.includes(step) || error === undefined) steps.push(step);
     }
     reported = receiver.outcomes.length;

@@ -14,8 +14,10 @@ export interface TestTargets {
 }
 
 interface BusEntry extends Readonly<Record<'EventBusName' | 'Source' | 'DetailType' | 'Detail', string>> {
-  readonly Resources: readonly [key: string];
+  readonly Resources: readonly [key: string, ...more: string[]];
 }
+
+const TENANT_RESOURCE = 'oncehook:tenant:';
 
 export function createTestTargets(kinds: TestReceiverOptions['targets'] = {}, clock: Pick<Clock, 'now'>): TestTargets {
   const published: TestPublished[] = [];
@@ -30,9 +32,11 @@ export function createTestTargets(kinds: TestReceiverOptions['targets'] = {}, cl
 
   async function sendToBus({ input }: { readonly input: { readonly Entries?: readonly BusEntry[] } }): Promise<object> {
     const Entries = input.Entries?.map(
-      ({ EventBusName: target, Source: source, DetailType: type, Detail: body, Resources }) => ({
-        EventId: accept({ target, key: Resources[0].replace('oncehook:', ''), source, type, body }),
-      }),
+      ({ EventBusName: target, Source: source, DetailType: type, Detail: body, Resources }) => {
+        const key = Resources[0].replace('oncehook:', '');
+        const tenant = Resources.find((each) => each.startsWith(TENANT_RESOURCE))?.slice(TENANT_RESOURCE.length);
+        return { EventId: accept({ target, key, source, ...(tenant !== undefined && { tenant }), type, body }) };
+      },
     );
     return { Entries };
   }
@@ -44,6 +48,7 @@ export function createTestTargets(kinds: TestReceiverOptions['targets'] = {}, cl
       target: url.replace('.fifo', ''),
       key: text('id'),
       source: text('source'),
+      ...(text('tenant') !== '' && { tenant: text('tenant') }),
       type: text('type'),
       body,
     };

@@ -4,6 +4,7 @@ import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import { parseJson } from '../../../lambda/core/encoding/json.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
+import { splitTenant, tenantFieldOf } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { decodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { copyItem } from '../dynamodb/embedded/attribute-value.ts';
@@ -152,8 +153,9 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
     get parked() {
       return queues.list(QUEUES.events.dlq, QUEUES.outbox.dlq).map((message) => {
         const parked = describeParked(message);
-        const { error } =
-          outcomes.findLast((each) => each.source === parked.source && each.id === parked.id && 'error' in each) ?? {};
+        const isSame = ({ source, tenant, id }: TestOutcome): boolean =>
+          source === parked.source && tenant === parked.tenant && id === parked.id;
+        const { error } = outcomes.findLast((each) => isSame(each) && 'error' in each) ?? {};
         return { ...parked, ...(error !== undefined && { error }) };
       });
     },
@@ -165,17 +167,18 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   };
 };
 
-const describeMessage = ({ body, attributes: { topic = '', group } }: QueuedMessage): TestMessage => ({
+const describeMessage = ({ body, attributes: { id = '', topic = '', group } }: QueuedMessage): TestMessage => ({
   topic,
   payload: parseJson(body),
   ...(group !== undefined && { group }),
+  ...tenantFieldOf(id),
 });
 
 function describeParked({ queue, body, attributes }: QueuedMessage): TestParked {
   const { id = '', topic = '', reason = 'receives' } = attributes;
-  if (queue === QUEUES.outbox.dlq) return { source: OUTBOX_SOURCE, id, type: topic, reason };
+  if (queue === QUEUES.outbox.dlq) return { source: OUTBOX_SOURCE, ...tenantFieldOf(id), id, type: topic, reason };
   const { source, eventId, types, wait } = decodeEnvelope(body);
-  return { source, id: eventId, type: types[0], reason: wait.parked?.reason ?? reason };
+  return { ...splitTenant(source), id: eventId, type: types[0], reason: wait.parked?.reason ?? reason };
 }
 
 const unknownName = (kind: string, name: string, known: readonly string[]): UserError =>

@@ -46,7 +46,11 @@ const SEND_OPTIONS = options({
   id: v.optional(v.string()),
   headers: v.optional(v.record(v.string(), v.string())),
   query: v.optional(v.string()),
+  tenant: v.optional(v.string('Expected a string')),
+  secret: v.optional(v.string('Expected a string')),
 });
+
+const REPAIR_OPTIONS = options({ tenant: SEND_OPTIONS.entries.tenant });
 
 const SCHEDULE_OPTIONS = options({
   receiver: v.function('Expected a function, as in () => testReceiver({ sources })'),
@@ -75,6 +79,9 @@ export const validateOptions = (given: unknown): void => validate('testReceiver'
 
 /** @throws UserError listing every invalid option of `send`. */
 export const validateSendOptions = (given: unknown): void => validate('send', SEND_OPTIONS, given);
+
+/** @throws UserError listing every invalid option of `repair`. */
+export const validateRepairOptions = (given: unknown): void => validate('repair', REPAIR_OPTIONS, given);
 
 function validate(caller: string, schema: v.GenericSchema, given: unknown): void {
   const { issues = [] } = v.safeParse(schema, given);
