@@ -15,8 +15,8 @@ describe('events erase --tenant', () => {
   it.each([
     ['a small body', paid('1001'), {}],
     ['a body in S3', paid('1001', large), {}],
-    ['a batch', [paid('1001'), paid('1002')], { batch: '$' }],
-    ['a batch in S3', [paid('1001', large), paid('1002')], { batch: '$' }],
+    ['a batch', [paid('1001'), paid('1002')], { batch: '$' } as const],
+    ['a batch in S3', [paid('1001', large), paid('1002')], { batch: '$' } as const],
   ])('erases one tenant and its repairs, and leaves the other with the same payload: %s', async (_name, body, more) => {
     const h = await aTenantLedger();
     h.release('first', { provider: hmac({ ...SHOP, ...more }), repairs: { fix: { paid: book(1) } } });
