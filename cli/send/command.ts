@@ -87,7 +87,7 @@ const HELP = `
 The local emulator supplies its signing secret. For another --url or a tenant, enter the secret at the
 prompt or use --secret-stdin. Providers that sign with a private key are not supported.
 A value of --set is read as JSON if it is valid JSON, but a string field does not become a number
-or a boolean.
+or a boolean. In a JSON body, the paths data.metadata.plan and data[metadata][plan] are the same.
 Retries honor Retry-After, and otherwise back off from 1 to 30 seconds.
 
 Exit codes:

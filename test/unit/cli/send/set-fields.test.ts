@@ -77,6 +77,56 @@ describe('send --set', () => {
     await expect(prepare(stripe(), 'a', [assignment], '{"id":"e","list":[1]}')).rejects.toThrow(message);
   });
 
+  it.each([
+    ['data.object.metadata[plan]=pro', { metadata: { plan: 'pro' } }],
+    ['data[object][lines][0][id]=il_2', { lines: [{ id: 'il_2' }] }],
+    ['data.object.metadata["a.b"]=pro', { metadata: { 'a.b': 'pro' } }],
+    ["$['data'].object.metadata['plan']=pro", { metadata: { plan: 'pro' } }],
+    ['data.object.form[name]=new', { 'form[name]': 'new' }],
+    ['data.object.form[more].a=1', { 'form[more]': { a: 1 } }],
+  ])('reads the brackets in %s as a path, unless a field has that name', async (assignment, changed) => {
+    const object = { metadata: {}, lines: [{ id: 'il_1' }], 'form[name]': 'old', 'form[more]': {} };
+
+    const { text } = await prepare(stripe(), 'a', [assignment], JSON.stringify({ data: { object } }));
+
+    expect(JSON.parse(text)).toEqual({ data: { object: { ...object, ...changed } } });
+  });
+
+  it("keeps the brackets in the name of a form's field", async () => {
+    expect(new URLSearchParams((await prepare(twilio(), 'received', ['a[b]=1'])).text).get('a[b]')).toBe('1');
+  });
+
+  const TYPED = '{"id":"e","type":"a","amount_paid":1,"paid":true,"lines":[],"due":null,"text":"x"}';
+
+  it.each([
+    ['amount_paid=4,900', '4,900', 'changed amount_paid from a number to a string'],
+    ['paid=False', 'False', 'changed paid from a boolean to a string'],
+    ['paid=0', 0, 'changed paid from a boolean to a number'],
+    ['lines=[1,]', '[1,]', 'changed lines from an array to a string'],
+    ['due=4,900', '4,900', 'stored due as a string'],
+    ['due={a:1}', '{a:1}', 'stored due as a string'],
+    ['due=None', 'None', 'stored due as a string'],
+  ])('sends %s, and notes its type', async (assignment, value, note) => {
+    const { text, notes } = await prepare(stripe(), 'a', [assignment], TYPED);
+
+    expect(JSON.parse(text)[assignment.split('=')[0] ?? '']).toBe(value);
+    expect(notes).toEqual([expect.stringContaining(note)]);
+  });
+
+  it.each(['amount_paid="4,900"', 'amount_paid=null', 'amount_paid=18446744073709551615', 'due=soon', 'text=False'])(
+    'has no note for %s',
+    async (assignment) => {
+      expect((await prepare(stripe(), 'a', [assignment], TYPED)).notes).toEqual([]);
+    },
+  );
+
+  it.each([
+    ['JSON', stripe()],
+    ['JSON or a form', twilio()],
+  ])('gives the position of a trailing comma, for a provider that sends %s', async (_format, provider) => {
+    await expect(prepare(provider, 'a', ['a=1'], '{"id":"e",}')).rejects.toThrow(/not valid JSON: .*position 10/);
+  });
+
   it('rejects a body that is neither JSON nor a form', async () => {
     await expect(prepare(stripe(), 'a', ['a=1'], '<a/>')).rejects.toThrow('--set needs a JSON body or a form');
   });
