@@ -218,9 +218,12 @@ const rulesOf = (
       const limited = limit === undefined ? given : { ...given, limit };
       const timed = retryFor === undefined ? limited : { ...limited, retryFor: given.retryFor ?? retryFor };
       const rule = senderOf(timed.handle)?.bind(timed, provider, onFailure) ?? timed;
-      const { version } = provider;
+      const { version, requiresId } = provider;
       const inherited = { ...(version && { version }), ...(around && { around }), ...(strict && { strict }) };
-      return [type, { ...rule, ...inherited, ...(ignoreWarnings && { ignoreWarnings }) }];
+      return [
+        type,
+        { ...rule, ...inherited, ...(requiresId && { requiresId }), ...(ignoreWarnings && { ignoreWarnings }) },
+      ];
     }),
   );
 

@@ -22,7 +22,7 @@ export function encodeSource(source: Source): string {
   const snapshot = {
     ...source,
     v: source.findTenant === undefined ? VERSION : TENANTS_VERSION,
-    provider: { ...source.provider, handshake: undefined, secretFields: undefined },
+    provider: { ...source.provider, handshake: undefined, secretFields: undefined, requiresId: undefined },
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
     repairs: source.repairs && [...source.repairs].map(([name, rules]) => [name, [...rules.keys()]]),

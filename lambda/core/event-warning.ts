@@ -37,6 +37,8 @@ const ADVICE = {
     "The URL used to respond with db.route's mark, but this response had none. A firewall or a sign-in page may have responded instead. Check whether the event was applied, and set exactlyOnce: true.",
   'query-dropped':
     "The provider's request had a query string, which forward() does not pass on. If the route needs it, add it to the forwarding URL.",
+  'missing-id':
+    "The event had no value at the ID's locations, so a hash of its body identifies it, and a retry with another body would be applied again. Compare id with the event's body and headers. If the hash is right for such events, end the id list with 'body-hash', or set unnamed in definePreset.",
   'order-unverified':
     'Another source had an equal or higher sequence for this resource ID, and the event was applied after waiting 15 minutes. If the sources share resources, it may have overwritten newer state. Check the data, and set order.scope on both.',
 } as const;

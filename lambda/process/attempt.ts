@@ -10,6 +10,7 @@ import { fullJitter } from '../core/backoff.ts';
 import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { Claim } from '../core/inbox/claim.ts';
+import { isBodyEventId } from '../core/inbox/inbox-key.ts';
 import { notesOfRun } from '../core/inbox/row-notes.ts';
 import { capabilitiesOf } from '../core/inbox/store-capabilities.ts';
 import type { EventOutcome } from '../core/outcome.ts';
@@ -52,6 +53,8 @@ interface Running extends Attempt {
 /** Takes a claimed event to its outcome. `fromLapsed` means that the claim replaced an expired one. */
 export async function runAttempt(attempt: Running, fromLapsed: boolean): Promise<EventOutcome> {
   const store = storeOf<Store>(attempt.rule.handle) ?? dynamoDbStore;
+  if (attempt.rule.requiresId === true && isBodyEventId(attempt.claim.event.eventId))
+    attempt.warnings.add('missing-id');
   const verdict = await decide(store, attempt, fromLapsed).catch((error): FinalVerdict => {
     const outcome = errorOutcome(attempt.deps, attempt.claim.event, error);
     return outcome.kind === 'store-down' ? { kind: 'withdraw', error, outcome } : { kind: 'unanswered', error };

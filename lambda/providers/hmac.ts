@@ -73,9 +73,12 @@ export function hmac(options: HmacOptions): ProviderPreset {
   if (timestampUnit !== undefined && timestampHeader === undefined) {
     problems.push('needs timestampHeader when timestampUnit is set');
   }
+  const fallback = [options.id].flat().at(-1);
+  if (fallback === 'delivery' && eventTime !== undefined) {
+    problems.push("cannot use eventTime with id 'delivery': equal bodies would be duplicates. Remove eventTime");
+  }
   if (problems.length > 0) throw optionsError('hmac', problems);
 
-  const fallback = [options.id].flat().at(-1);
   return definePreset({
     ...behaviour,
     name: 'hmac',
@@ -100,6 +103,8 @@ export function hmac(options: HmacOptions): ProviderPreset {
       unnamed: fallback === 'batch-position' ? 'position' : 'occurrence',
       parkEqualEntries: !isEntryId(fallback),
     }),
+    ...(fallback === 'delivery' && { unnamed: fallback, parkEqualEntries: false }),
+    ...(!isFallback(fallback) && { requiresId: true }),
     commasInHeaders: true,
     type,
     defaultType: defaultType ?? (batch === undefined || type.length === 0 ? DEFAULT_TYPE : undefined),
@@ -110,6 +115,9 @@ export function hmac(options: HmacOptions): ProviderPreset {
 }
 
 const isEntryId = (given: unknown): boolean => given === 'entry-hash' || given === 'batch-position';
+
+/** Whether the value names a way to identify events that have no ID. */
+const isFallback = (given: unknown): boolean => given === 'body-hash' || given === 'delivery' || isEntryId(given);
 
 function rules() {
   const header = textOf('the name of a header', parseHeaderName);
@@ -146,10 +154,10 @@ function rules() {
     signs: oneOf('wire', 'inflated'),
     ...genericRules(),
     id: {
-      ...locations,
+      what: `${locations.what}, or 'body-hash', 'delivery', 'entry-hash' or 'batch-position'`,
       read(given: unknown) {
-        if (given === 'body-hash' || isEntryId(given)) return [];
-        const listed = Array.isArray(given) && isEntryId(given.at(-1)) ? given.slice(0, -1) : given;
+        if (isFallback(given)) return [];
+        const listed = Array.isArray(given) && isFallback(given.at(-1)) ? given.slice(0, -1) : given;
         return oneOrMore(singleOrJoined, locations.what).read(listed);
       },
     },

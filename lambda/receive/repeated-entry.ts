@@ -1,6 +1,6 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { bodyEventId, inboxKey } from '../core/inbox/inbox-key.ts';
+import { bodyEventId, inboxKey, isBodyEventId } from '../core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { ID_RULE } from './event-id.ts';
 
@@ -26,7 +26,7 @@ export function repeatedEntry(source: Source, event: InboundEvent, outcome: Even
   // override.
   const byPosition =
     earlierIds.find(({ idRule }) => idRule === 2)?.eventId ??
-    (eventId.startsWith('body_') ? bodyEventId(bodyHash, itemIndex) : undefined);
+    (isBodyEventId(eventId) ? bodyEventId(bodyHash, itemIndex) : undefined);
   if (byPosition === undefined) return undefined;
   return {
     ...event,

@@ -239,6 +239,8 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   readonly limit?: RuleLimit;
   /** An event with any other API version is parked. */
   readonly version?: BodyVersion;
+  /** Whether an event that is identified by a hash gets the warning `missing-id`. */
+  readonly requiresId?: boolean;
   /**
    * Converts a consumer function, which takes a message, to an event handler. Used by stores that call the user's code
    * themselves.

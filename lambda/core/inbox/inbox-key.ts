@@ -41,6 +41,9 @@ export function inboxEventId(providerId: string): string {
 export const bodyEventId = (bodyHash: string, index?: number | 'all'): string =>
   index === undefined ? `body_${bodyHash}` : `body_${bodyHash}_${index}`;
 
+/** Whether the ID is from {@link bodyEventId}. No provider's ID is stored with that prefix. */
+export const isBodyEventId = (eventId: string): boolean => eventId.startsWith('body_');
+
 /** `<source>#<event id>`. The key is unambiguous, because source names contain no `#`. */
 export const inboxKey = (source: string, eventId: string): string => `${source}#${eventId}`;
 

@@ -34,16 +34,20 @@ export interface HmacOptions extends GenericOptions {
    * Where the event ID is; of several locations, the first with a value. Prefer the body, because only `idHeader` is signed.
    * The values of a nested list are joined, as in `[['$.event', '$.payload.uri']]`, and skipped if one is missing.
    *
-   * For providers without IDs, `body-hash` treats equal bodies as duplicates. With `batch`, say what an equal entry in a
-   * different batch is: a duplicate (`entry-hash`) or a new event (`batch-position`). Otherwise it is parked as
-   * `ambiguous-id`. Either name can also end a list of locations, for entries that lack an ID.
+   * For providers without IDs, `body-hash` treats equal bodies as duplicates, and `delivery` makes every delivery a new
+   * event, including a retry. With `batch`, say what an equal entry in a different batch is: a duplicate (`entry-hash`) or a
+   * new event (`batch-position`). Otherwise it is parked as `ambiguous-id`.
+   *
+   * Each of these names can also end a list of locations. Without one, an event that lacks an ID is identified as with
+   * `body-hash`, and gets the warning `missing-id`.
    */
   readonly id:
     | LocationText
     | 'body-hash'
+    | 'delivery'
     | 'entry-hash'
     | 'batch-position'
-    | readonly (LocationText | readonly LocationText[] | 'entry-hash' | 'batch-position')[];
+    | readonly (LocationText | readonly LocationText[] | 'body-hash' | 'delivery' | 'entry-hash' | 'batch-position')[];
   /** Where the event's own time is. Without it, an event's age counts from its first delivery. */
   readonly eventTime?: { readonly from: LocationText; readonly unit: 's' | 'ms' | 'iso8601' };
   /** The array of events in a batch; `$` is the body itself. Other paths are then relative to each entry. */

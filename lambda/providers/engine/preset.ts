@@ -81,6 +81,12 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
    * @default 'body'
    */
   readonly unnamed?: 'body' | 'occurrence' | 'position' | 'delivery';
+  /**
+   * Whether an event without an ID gets the warning `missing-id`.
+   *
+   * @default true in `definePreset` if `id` has a location and `unnamed` is not set
+   */
+  readonly requiresId?: boolean | undefined;
   /** Parks an entry without an ID as `ambiguous-id` if it equals one from a different batch. @default false */
   readonly parkEqualEntries?: boolean;
   /**

@@ -114,8 +114,8 @@ export interface TestOutcome {
   readonly reason?: string;
   /**
    * The warnings of a processed event, such as `outside-query`. Absent if it has none. `error-result`, `rejected-work`,
-   * `unawaited-read`, `failed-call` and `applied-elsewhere` never affect `toEqual`: alone, they make the property
-   * non-enumerable, and beside other warnings they are only printed.
+   * `unawaited-read`, `failed-call`, `applied-elsewhere` and `missing-id` never affect `toEqual`: alone, they make the
+   * property non-enumerable, and beside other warnings they are only printed.
    */
   readonly warnings?: readonly string[];
   readonly error?: {

@@ -21,7 +21,8 @@ export const withHiddenWarnings = <Result extends object>(result: Result, warnin
   warnings.length === 0 ? result : Object.defineProperty(result, 'warnings', { value: warnings });
 
 /** Whether a warning stays out of `toEqual`, so that tests written before it existed still pass. */
-const isHidden = (warning: string): boolean => isHandlerWarning(warning) || warning === 'applied-elsewhere';
+const isHidden = (warning: string): boolean =>
+  isHandlerWarning(warning) || ['applied-elsewhere', 'missing-id'].includes(warning);
 
 export function createRecorder(
   onOutcome: (outcome: TestOutcome) => void,

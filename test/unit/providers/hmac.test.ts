@@ -34,6 +34,7 @@ describe('hmac()', () => {
   it('defaults to a hex SHA-256 HMAC of the body that ignores white space and case', () => {
     expect(hmac(LEAST)).toEqual({
       name: 'hmac',
+      requiresId: true,
       scheme: {
         kind: 'hmac',
         hash: 'sha256',
@@ -133,9 +134,12 @@ describe('hmac()', () => {
     [{ lenient: 'yes' }, /needs lenient to be true or false/],
     [{ signs: 'gzip' }, /needs signs to be/],
     [{ body: 'xml' }, /needs body to be/],
-    [{ id: [] }, /needs id to be a location such as .+, or a list of them, got \[\]/],
+    [{ id: [] }, /needs id to be a location such as .+, or a list of them, or .+, got \[\]/],
     [{ id: '' }, /needs id to be a location/],
-    [{ id: 'id' }, /needs id to be a location such as header:x-event-id or \$\.data\.id, or a list of them, got "id"/],
+    [
+      { id: 'id' },
+      /needs id to be a location such as header:x-event-id or \$\.data\.id, or a list of them, or 'body-hash', .+, got "id"/,
+    ],
     [{ type: '' }, /needs type to be a location/],
     [{ type: [] }, /needs type to be a location .+, or a list of them, got \[\]/],
     [{ type: [[]] }, /needs type to be a location .+, or a list of them, got \[\[\]\]/],

@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type AnyPreset,
+  defineSources,
+  type Handler,
+  type HmacOptions,
+  hmac,
+  stripe,
+} from '../../../lambda/oncehook.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
+
+const preset = (options: Pick<HmacOptions, 'id'> & Partial<HmacOptions>) =>
+  hmac({ header: 'x-signature', redelivers: true, ...options });
+const on = { '*': async () => {} };
+
+async function receive(provider: AnyPreset, bodies: readonly unknown[], more: object = {}) {
+  const sources = defineSources({ shop: { provider, on, ...more } }, { strict: true });
+  await using receiver = await testReceiver({ sources });
+  for (const body of bodies) await receiver.send('shop', body as never);
+  await receiver.drain();
+  return receiver.outcomes.filter(({ outcome }) => outcome !== 'queued');
+}
+
+const outcomesOf = async (...given: Parameters<typeof receive>) =>
+  (await receive(...given)).map(({ outcome }) => outcome);
+
+describe("hmac({ id: 'delivery' })", () => {
+  it("applies both Mollie's notification of a payment and the equal one of its refund", async () => {
+    const provider = preset({ id: 'delivery', body: 'json-or-form' });
+
+    expect(await outcomesOf(provider, ['id=tr_abc123', 'id=tr_abc123'])).toEqual(['processed', 'processed']);
+  });
+
+  it('applies a write once for equal deliveries if alsoOnce guards it', async () => {
+    const handle: Handler = async (_event, work) => {
+      work.alsoOnce('refund:re_1');
+      work.emit('refunded', {});
+    };
+    const sources = defineSources({ shop: { provider: preset({ id: 'delivery' }), on: { '*': handle } } });
+    await using receiver = await testReceiver({ sources });
+
+    await receiver.send('shop', { id: 'tr_abc123' });
+    await receiver.send('shop', { id: 'tr_abc123' });
+
+    expect(new Set(receiver.outcomes.map(({ id }) => id)).size).toBe(2);
+    expect(receiver.messages).toHaveLength(1);
+  });
+
+  it('applies equal entries of one batch and of two', async () => {
+    const provider = preset({ id: 'delivery', batch: '$' });
+
+    expect(await outcomesOf(provider, [[{ a: 1 }, { a: 1 }], [{ a: 1 }]])).toEqual(Array(3).fill('processed'));
+  });
+
+  it('applies only to events without an ID if it ends a list of locations', async () => {
+    const outcomes = await outcomesOf(preset({ id: ['$.id', 'delivery'] }), [{ id: 1 }, { id: 1 }, {}, {}]);
+
+    expect(outcomes).toEqual(['processed', 'duplicate', 'processed', 'processed']);
+  });
+
+  it('is rejected with eventTime, which would make equal bodies duplicates again', () => {
+    expect(() => preset({ id: 'delivery', eventTime: { from: 'header:x-time', unit: 's' } })).toThrow(
+      "cannot use eventTime with id 'delivery'",
+    );
+  });
+});
+
+describe('an ID that is joined from the fields that a retry keeps', () => {
+  it("recognizes Documenso's retry with a new createdAt, and applies the document's next event", async () => {
+    const provider = preset({ id: [['$.event', '$.payload.id', '$.payload.updatedAt']], type: '$.event' });
+    const signed = (createdAt: string, updatedAt: string) => ({
+      event: 'DOCUMENT_SIGNED',
+      payload: { id: 7, updatedAt },
+      createdAt,
+    });
+
+    const outcomes = await outcomesOf(provider, [signed('1', 'a'), signed('2', 'a'), signed('3', 'b')]);
+
+    expect(outcomes).toEqual(['processed', 'duplicate', 'processed']);
+  });
+});
+
+describe('an event that lacks its configured ID', () => {
+  const body = { event_id: 'e1' };
+
+  it.each(['inline', 'queued'])('is processed %s with the warning missing-id, even under strict', async (process) => {
+    const [outcome] = await receive(preset({ id: '$.eventId' }), [body], { process });
+
+    expect([outcome?.outcome, outcome?.warnings]).toEqual(['processed', ['missing-id']]);
+    expect(Object.keys(outcome ?? {})).not.toContain('warnings');
+  });
+
+  it('has the warning as an entry of a batch', async () => {
+    const outcomes = await receive(preset({ id: '$.id', batch: '$' }), [[{ id: 1 }, body]]);
+
+    expect(outcomes.map(({ warnings }) => warnings)).toEqual([undefined, ['missing-id']]);
+  });
+
+  it("keeps its ID, and has no warning, once the list ends with 'body-hash'", async () => {
+    const [before] = await receive(preset({ id: '$.eventId' }), [body]);
+    const [after] = await receive(preset({ id: ['$.eventId', 'body-hash'] }), [body]);
+
+    expect([after?.id, after?.warnings]).toEqual([before?.id, undefined]);
+  });
+
+  it.each<[string, AnyPreset, unknown, object?]>([
+    ['a later location has the ID', preset({ id: ['$.eventId', '$.event_id'] }), body],
+    ["the provider's ID looks like a body hash", preset({ id: '$.id' }), { id: 'body_1' }],
+    ['no location is configured', preset({ id: 'body-hash' }), body],
+    ['the list names its fallback', preset({ id: ['$.id', 'entry-hash'], batch: '$' }), [body]],
+    ["the source's id function supplies one", preset({ id: '$.id' }), body, { id: () => 'own' }],
+    ['the preset is built in', stripe(), { type: 'invoice.paid' }],
+  ])('has no warning if %s', async (_title, provider, sent, more) => {
+    const [outcome] = await receive(provider, [sent], more);
+
+    expect([outcome?.outcome, outcome?.warnings]).toEqual(['processed', undefined]);
+  });
+});
