@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { MAX_EVENTS } from './engine/batch.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
@@ -29,7 +29,7 @@ import { parseUnverifiedJson } from './engine/unverified-body.ts';
  */
 export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   optionsOf('adyen', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'adyen',
     scheme: { kind: 'code', requires: [], secret: SECRET, verify },
     batch: ['notificationItems'],

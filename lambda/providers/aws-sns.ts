@@ -2,7 +2,7 @@ import { verify as verifyRsa } from 'node:crypto';
 import type { DocumentRequest } from '../core/document.ts';
 import { certificateKey, pinnedUrl } from './engine/certificate-key.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
@@ -28,7 +28,7 @@ import { parseUnverifiedJson } from './engine/unverified-body.ts';
  */
 export function awsSns(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   optionsOf('awsSns', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'aws-sns',
     scheme: { kind: 'code', requires: [], privateKey: true, secret: SECRET, verify },
     id: [{ json: ['MessageId'] }],

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { BitbucketEventType } from './event-types.ts';
 
@@ -15,7 +15,7 @@ import type { BitbucketEventType } from './event-types.ts';
  */
 export function bitbucket(options: NoOptions = {}): ProviderPreset & KnownTypes<BitbucketEventType> {
   optionsOf('bitbucket', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'bitbucket',
     scheme: hmacScheme({
       header: 'x-hub-signature',

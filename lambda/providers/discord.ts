@@ -1,4 +1,4 @@
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { DiscordEventType } from './event-types.ts';
 
@@ -16,7 +16,7 @@ import type { DiscordEventType } from './event-types.ts';
  */
 export function discord(options: NoOptions = {}): ProviderPreset & KnownTypes<DiscordEventType> {
   optionsOf('discord', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'discord',
     scheme: {
       kind: 'public-key',

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { DropboxEventType } from './event-types.ts';
 
@@ -16,7 +16,7 @@ import type { DropboxEventType } from './event-types.ts';
  */
 export function dropbox(options: NoOptions = {}): ProviderPreset & KnownTypes<DropboxEventType> {
   optionsOf('dropbox', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'dropbox',
     scheme: hmacScheme({ header: 'x-dropbox-signature', secret: USER_CHOSEN_SECRET }),
     id: [],

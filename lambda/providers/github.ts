@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { BodiesByNameAndAction, NamedPayload, TypedBodies } from './engine/typed-bodies.ts';
 import type { GithubEventType } from './event-types.ts';
@@ -24,7 +24,7 @@ export function github<Event extends NamedPayload = never>(
   options: NoOptions = {},
 ): ProviderPreset & KnownTypes<GithubEventType> & TypedBodies<BodiesByNameAndAction<Event>> {
   optionsOf('github', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'github',
     scheme: hmacScheme({
       header: 'x-hub-signature-256',

@@ -1,5 +1,5 @@
 import { oneOf } from '../core/options.ts';
-import { definePreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { Scheme } from './engine/scheme.ts';
 import { standardWebhooksScheme } from './engine/standard-webhooks-scheme.ts';
@@ -33,7 +33,7 @@ export function gitlab(options: GitlabOptions = {}): ProviderPreset & KnownTypes
     proof: oneOf('signing-token', 'secret-token'),
   });
   const isSigned = proof === 'signing-token';
-  return definePreset({
+  return buildPreset({
     name: 'gitlab',
     scheme: isSigned ? signingToken() : SECRET_TOKEN,
     id: isSigned ? [{ header: 'webhook-id' }] : [{ header: 'idempotency-key' }],

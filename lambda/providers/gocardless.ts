@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 
 /**
@@ -15,7 +15,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
  */
 export function gocardless(options: NoOptions = {}): ProviderPreset {
   optionsOf('gocardless', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'gocardless',
     scheme: hmacScheme({ header: 'webhook-signature' }),
     batch: ['events'],

@@ -1,5 +1,5 @@
 import { choiceOf, type OptionRule, oneOf, optional, positive, textOf, withDefault } from '../core/options.ts';
-import { definePreset, optionsError, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, optionsError, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import {
   DEFAULT_TYPE,
   genericRules,
@@ -79,7 +79,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
   }
   if (problems.length > 0) throw optionsError('hmac', problems);
 
-  return definePreset({
+  return buildPreset({
     ...behaviour,
     name: 'hmac',
     scheme: {

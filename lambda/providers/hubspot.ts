@@ -1,5 +1,5 @@
 import { oneOf } from '../core/options.ts';
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { Scheme } from './engine/scheme.ts';
 import type { HubspotEventType } from './event-types.ts';
@@ -27,7 +27,7 @@ export interface HubspotOptions {
  */
 export function hubspot(options: HubspotOptions = {}): ProviderPreset & KnownTypes<HubspotEventType> {
   const { signature } = optionsOf('hubspot', options, { signature: oneOf('v3', 'v2', 'v1') });
-  return definePreset({
+  return buildPreset({
     name: 'hubspot',
     scheme: schemeOf(signature),
     batch: [],

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { IntercomEventType } from './event-types.ts';
 
@@ -16,7 +16,7 @@ import type { IntercomEventType } from './event-types.ts';
  */
 export function intercom(options: NoOptions = {}): ProviderPreset & KnownTypes<IntercomEventType> {
   optionsOf('intercom', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'intercom',
     scheme: hmacScheme({ hash: 'sha1', header: 'x-hub-signature', format: { kind: 'prefixed', prefix: 'sha1=' } }),
     id: [{ json: ['id'] }],

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { LemonSqueezyEventType } from './event-types.ts';
 
@@ -16,7 +16,7 @@ import type { LemonSqueezyEventType } from './event-types.ts';
  */
 export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTypes<LemonSqueezyEventType> {
   optionsOf('lemonSqueezy', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'lemon-squeezy',
     scheme: hmacScheme({ header: 'x-signature', secret: USER_CHOSEN_SECRET }),
     id: [

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { LinearEventType } from './event-types.ts';
 
@@ -16,7 +16,7 @@ import type { LinearEventType } from './event-types.ts';
  */
 export function linear(options: NoOptions = {}): ProviderPreset & KnownTypes<LinearEventType> {
   optionsOf('linear', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'linear',
     scheme: hmacScheme({
       header: 'linear-signature',

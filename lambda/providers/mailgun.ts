@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { MailgunEventType } from './event-types.ts';
 
@@ -19,7 +19,7 @@ const TOLERANCE_SECONDS = { past: 29_100, future: 300 };
  */
 export function mailgun(options: NoOptions = {}): ProviderPreset & KnownTypes<MailgunEventType> {
   optionsOf('mailgun', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'mailgun',
     scheme: hmacScheme({
       field: ['signature', 'signature'],

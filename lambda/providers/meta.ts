@@ -1,5 +1,5 @@
 import { optional, textOf } from '../core/options.ts';
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import { messageId, messagingTypes, splitEntries, withoutEntry } from './engine/meta-entries.ts';
 import type { KnownTypes, Location, ProviderPreset } from './engine/preset.ts';
 import type { MetaEventType } from './event-types.ts';
@@ -42,7 +42,7 @@ export function meta(options: MetaOptions = {}): ProviderPreset & KnownTypes<Met
   const { verifyTokenSha256 } = optionsOf('meta', options, {
     verifyTokenSha256: optional({ ...hash, isPrivate: true }),
   });
-  return definePreset({
+  return buildPreset({
     name: 'meta',
     scheme: hmacScheme({ header: 'x-hub-signature-256', format: { kind: 'prefixed', prefix: 'sha256=' } }),
     batch: ['entry'],

@@ -1,6 +1,6 @@
 import { MAX_EVENTS } from './engine/batch.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { textAt, valueAt } from './engine/read-location.ts';
@@ -25,7 +25,7 @@ import { parseUnverifiedJson } from './engine/unverified-body.ts';
  */
 export function microsoftGraph(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   optionsOf('microsoftGraph', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'microsoft-graph',
     scheme: { kind: 'code', requires: [], secret: SECRET, verify },
     batch: ['value'],

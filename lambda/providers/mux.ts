@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { MuxEventType } from './event-types.ts';
 
@@ -12,7 +12,7 @@ import type { MuxEventType } from './event-types.ts';
  */
 export function mux(options: NoOptions = {}): ProviderPreset & KnownTypes<MuxEventType> {
   optionsOf('mux', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'mux',
     scheme: hmacScheme({
       header: 'mux-signature',

@@ -1,4 +1,4 @@
-import { definePreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { PaddleEventType } from './event-types.ts';
 
@@ -17,7 +17,7 @@ import type { PaddleEventType } from './event-types.ts';
  */
 export function paddle(options: NoOptions = {}): ProviderPreset & KnownTypes<PaddleEventType> {
   optionsOf('paddle', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'paddle',
     scheme: hmacScheme({
       header: 'paddle-signature',

@@ -4,7 +4,7 @@ import { oneOf } from '../core/options.ts';
 import { pathsUnder } from './engine/body-path.ts';
 import { certificateKey, pinnedUrl } from './engine/certificate-key.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
@@ -31,7 +31,7 @@ export interface PaypalOptions {
 export function paypal(options: PaypalOptions = {}): ProviderPreset<CodeScheme> {
   const { mode } = optionsOf('paypal', options, { mode: oneOf('live', 'sandbox') });
   const host = HOSTS[mode];
-  return definePreset({
+  return buildPreset({
     name: 'paypal',
     scheme: {
       kind: 'code',

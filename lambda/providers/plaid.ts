@@ -3,7 +3,7 @@ import type { DocumentRequest } from '../core/document.ts';
 import { oneOf } from '../core/options.ts';
 import type { EpochMs } from '../core/time.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, rejected } from './engine/match-secrets.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
@@ -36,7 +36,7 @@ export function plaid(options: PlaidOptions = {}): ProviderPreset<CodeScheme> {
     environment: oneOf('production', 'sandbox'),
   });
   const host = HOSTS[environment];
-  return definePreset({
+  return buildPreset({
     name: 'plaid',
     scheme: {
       kind: 'code',

@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { standardWebhooksScheme } from './engine/standard-webhooks-scheme.ts';
 import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
@@ -21,7 +21,7 @@ export function polar<Event extends { readonly type: string } = never>(
   options: NoOptions = {},
 ): ProviderPreset & TypedBodies<BodiesByType<Event>> {
   optionsOf('polar', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'polar',
     scheme: standardWebhooksScheme('webhook', { ...USER_CHOSEN_SECRET, alsoBase64: true }),
     id: [{ header: 'webhook-id' }],

@@ -1,5 +1,5 @@
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
@@ -23,7 +23,7 @@ export function postmark(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   const bounce = named('RecordType', 'MessageID', 'ID');
   const timed = (time: string) => named('RecordType', 'MessageID', 'Recipient', time);
   const [delivery, open, change] = [timed('DeliveredAt'), timed('ReceivedAt'), timed('ChangedAt')];
-  return definePreset({
+  return buildPreset({
     name: 'postmark',
     scheme: { kind: 'code', requires: [HEADER], leavesBodyClosed: true, secret: SECRET, verify },
     id: [bounce, delivery, [...open, ...named('OriginalLink')], open, change],

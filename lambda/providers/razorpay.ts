@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, Location, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { RazorpayEventType } from './event-types.ts';
 
@@ -18,7 +18,7 @@ import type { RazorpayEventType } from './event-types.ts';
  */
 export function razorpay(options: NoOptions = {}): ProviderPreset & KnownTypes<RazorpayEventType> {
   optionsOf('razorpay', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'razorpay',
     scheme: hmacScheme({ header: 'x-razorpay-signature', secret: USER_CHOSEN_SECRET }),
     id: [...MONEY_ENTITIES.map(idPartsFor), { header: 'x-razorpay-event-id' }],

@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 
 /**
@@ -15,7 +15,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
  */
 export function revenueCat(options: NoOptions = {}): ProviderPreset {
   optionsOf('revenueCat', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'revenuecat',
     scheme: { kind: 'token', header: 'authorization', secret: USER_CHOSEN_SECRET },
     id: [{ json: ['event', 'id'] }],

@@ -1,4 +1,4 @@
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SendgridEventType } from './event-types.ts';
 
@@ -16,7 +16,7 @@ import type { SendgridEventType } from './event-types.ts';
  */
 export function sendgrid(options: NoOptions = {}): ProviderPreset & KnownTypes<SendgridEventType> {
   optionsOf('sendgrid', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'sendgrid',
     scheme: {
       kind: 'public-key',

@@ -1,6 +1,6 @@
 import { oneOf } from '../core/options.ts';
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { ShopifyEventType } from './event-types.ts';
 
@@ -46,7 +46,7 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
     [eventId, topic, { json: ['admin_graphql_api_id'] }],
     [eventId, topic],
   ];
-  return definePreset({
+  return buildPreset({
     name: 'shopify',
     scheme: hmacScheme({
       header: `${start}-hmac-sha256`,

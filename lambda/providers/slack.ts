@@ -1,4 +1,4 @@
-import { definePreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SlackEventType } from './event-types.ts';
 
@@ -20,7 +20,7 @@ import type { SlackEventType } from './event-types.ts';
  */
 export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<SlackEventType> {
   optionsOf('slack', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'slack',
     scheme: hmacScheme({
       header: 'x-slack-signature',

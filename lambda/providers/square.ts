@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SquareEventType } from './event-types.ts';
 
@@ -15,7 +15,7 @@ import type { SquareEventType } from './event-types.ts';
  */
 export function square(options: NoOptions = {}): ProviderPreset & KnownTypes<SquareEventType> {
   optionsOf('square', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'square',
     scheme: hmacScheme({ header: 'x-square-hmacsha256-signature', encoding: 'base64', signed: ['url', 'body'] }),
     otherSignatures: [

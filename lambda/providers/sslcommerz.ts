@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
@@ -21,7 +21,7 @@ import { parseUnverifiedForm } from './engine/unverified-body.ts';
  */
 export function sslcommerz(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   optionsOf('sslcommerz', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'sslcommerz',
     scheme: { kind: 'code', requires: [], secret: SECRET, verify },
     body: 'json-or-form',

@@ -1,5 +1,5 @@
 import { optional, positive } from '../core/options.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import type { BodiesIfTyped, TypedBodies } from './engine/typed-bodies.ts';
@@ -23,7 +23,7 @@ export function standardWebhooksV1a<Event extends { readonly type: string } = ne
     retryHorizonHours: optional(positive()),
     ...genericRules(),
   });
-  return definePreset({
+  return buildPreset({
     name: 'standard-webhooks-v1a',
     scheme: {
       kind: 'public-key',

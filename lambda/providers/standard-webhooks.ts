@@ -1,5 +1,5 @@
 import { oneOf, optional, positive } from '../core/options.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
@@ -50,7 +50,7 @@ export function standardWebhooks<Event extends { readonly type: string } = never
     retryHorizonHours: optional(positive()),
     ...genericRules(),
   });
-  return definePreset({
+  return buildPreset({
     name: 'standard-webhooks',
     scheme: standardWebhooksScheme('webhook', secretFormat(secretEncoding, unprefixedSecret)),
     ...standardFields('standardWebhooks', 'webhook', generic),

@@ -1,6 +1,6 @@
 import { oneOf, optional, textOf } from '../core/options.ts';
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, GENERATED_SECRET, hmacScheme, optionsError, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, GENERATED_SECRET, hmacScheme, optionsError, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 import type { StripeEventType } from './event-types.ts';
@@ -64,7 +64,7 @@ export function stripe<Event extends { readonly type: string } = never>(
       "needs mode: 'live' or 'test' with otherMode: 'ignore', to know which events to discard",
     ]);
   }
-  return definePreset({
+  return buildPreset({
     name: 'stripe',
     scheme: hmacScheme({
       header: 'stripe-signature',

@@ -1,6 +1,6 @@
 import { oneOf } from '../core/options.ts';
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import { standardWebhooksScheme, WHSEC } from './engine/standard-webhooks-scheme.ts';
@@ -30,7 +30,7 @@ export function svix<Event extends { readonly type: string } = never>(
     unprefixedSecret: oneOf('base64', 'utf8'),
     ...genericRules(),
   });
-  return definePreset({
+  return buildPreset({
     name: 'svix',
     scheme: standardWebhooksScheme('svix', unprefixedSecret === 'utf8' ? { ...WHSEC, unprefixed: 'utf8' } : WHSEC),
     ...standardFields('svix', 'svix', generic, ['type', 'event_type']),

@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { stringify as legacyQuery, parse as parseLegacyQuery } from 'node:querystring';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
-import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
 import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
@@ -31,7 +31,7 @@ import { parseUnverifiedForm } from './engine/unverified-body.ts';
  */
 export function twilio(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   optionsOf('twilio', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'twilio',
     scheme: { kind: 'code', requires: [HEADER], signsUrl: true, secret: SECRET, verify },
     body: 'json-or-form',

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { TwitchEventType } from './event-types.ts';
@@ -16,7 +16,7 @@ import type { TwitchEventType } from './event-types.ts';
  */
 export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<TwitchEventType> {
   optionsOf('twitch', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'twitch',
     scheme: hmacScheme({
       header: 'twitch-eventsub-message-signature',

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { ZendeskEventType } from './event-types.ts';
 
@@ -17,7 +17,7 @@ import type { ZendeskEventType } from './event-types.ts';
  */
 export function zendesk(options: NoOptions = {}): ProviderPreset & KnownTypes<ZendeskEventType> {
   optionsOf('zendesk', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'zendesk',
     scheme: hmacScheme({
       header: 'x-zendesk-webhook-signature',

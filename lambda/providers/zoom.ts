@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
@@ -19,7 +19,7 @@ import type { ZoomEventType } from './event-types.ts';
  */
 export function zoom(options: NoOptions = {}): ProviderPreset & KnownTypes<ZoomEventType> {
   optionsOf('zoom', options, {});
-  return definePreset({
+  return buildPreset({
     name: 'zoom',
     scheme: hmacScheme({
       header: 'x-zm-signature',

@@ -29,7 +29,14 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
  * Handlers see `content-type`, `user-agent`, `headers` and `retryHeaders`. Write all header names in lower case. The result is deeply
  * frozen.
  */
-export function definePreset<AScheme extends Scheme | CodeScheme>({
+export function definePreset<AScheme extends Scheme | CodeScheme>(
+  particulars: Particulars<AScheme>,
+): ProviderPreset<AScheme> {
+  return buildPreset(particulars);
+}
+
+/** Completes and freezes a preset. Built-in presets call it directly, so their header names must be lower case. */
+export function buildPreset<AScheme extends Scheme | CodeScheme>({
   headers = [],
   deadlineSeconds,
   retryHorizonHours,
