@@ -9,13 +9,15 @@
  */
 
 import type { Source } from '../../lambda/authoring/define-sources.ts';
+import { whyUnverifiable } from '../../lambda/authoring/preset-problems.ts';
 import { DOCTOR_HEADER } from '../../lambda/contract.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { setAt } from '../../lambda/providers/engine/body-path.ts';
+import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
+import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { isWanted } from '../../lambda/receive/rule-for.ts';
 import { predictEvents } from '../send/predict-events.ts';
 import { type PreparedDelivery, prepareDelivery } from '../send/prepare-delivery.ts';
@@ -55,7 +57,7 @@ export async function probeSource(given: ProbeDeps, source: Source, secret: stri
     signable = requireSignable(source);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return [skip(check, error.message)];
+    return [(whyUnverifiable(source.provider) === undefined ? skip : fail)(check, error.message)];
   }
   const delivery = await unhandled(deps, signable);
   if (delivery === undefined) return [skip(check, 'no probe can be built for this provider')];
@@ -153,18 +155,23 @@ function judge(check: string, { status, outcome }: DeliveryResponse, expected: r
 }
 
 /**
- * Builds the smallest body that the provider's preset reads as one event. Returns `undefined` for a provider whose
+ * Builds the smallest body that the provider's preset can verify and read as one event. Returns `undefined` for a provider whose
  * events are nested in a way that this does not support.
  */
 export function buildProbeBody(provider: AnyPreset, id: string, type: string): Uint8Array | undefined {
-  const { batch, explode, only } = provider;
+  const { scheme, batch, explode, only } = provider;
   if (explode !== undefined || batch?.includes('*') === true) return undefined;
 
   const event: Record<string, unknown> = {};
   for (const location of provider.id.slice(0, 1).flat()) if ('json' in location) setAt(event, location.json, id);
   for (const location of provider.type.at(-1) ?? []) if ('json' in location) setAt(event, location.json, type);
   if (only !== undefined) setAt(event, only.json, only.is);
-  return Buffer.from(stringifyJson(batch === undefined ? event : inBatch(batch, event)));
+  const body = batch === undefined ? event : inBatch(batch, event);
+  for (const part of 'signed' in scheme ? scheme.signed : []) {
+    const path = typeof part === 'object' && 'json' in part ? part.json : [];
+    if (isRecord(body) && valueAt(body, path) === undefined) setAt(body, path, id);
+  }
+  return Buffer.from(stringifyJson(body));
 }
 
 function inBatch(path: readonly string[], event: unknown): unknown {

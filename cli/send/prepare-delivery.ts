@@ -1,6 +1,6 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
-import { UserError } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { EventFixture } from '../../lambda/history/fixture.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-id.ts';
@@ -8,6 +8,7 @@ import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { typesAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BuildSample, ProviderSamples } from '../../lambda/providers/engine/sample.ts';
 import { readBody } from '../../lambda/receive/parse-body.ts';
+import { presetUsesCode } from '../toolkit/deployed-sources.ts';
 import { idHeaders, typeHeaders } from './event-headers.ts';
 import { describeInvalidJson } from './json-body.ts';
 import { predictEvents } from './predict-events.ts';
@@ -51,9 +52,18 @@ export interface SendOptions {
 /**
  * Builds the delivery that the source's provider would send, from a sample or from the unchanged bytes of a file.
  *
- * @throws UserError if there is no sample of the type, or if the ID cannot be sent.
+ * @throws UserError if there is no sample of the type, if the ID cannot be sent, or if a function of the preset throws.
  */
 export async function prepareDelivery(options: SendOptions): Promise<PreparedDelivery> {
+  try {
+    return await buildDelivery(options);
+  } catch (error) {
+    if (error instanceof UserError || !presetUsesCode(options.source)) throw error;
+    throw new UserError(`The preset ${options.source.provider.name} failed to read the body: ${oneLine(error)}`);
+  }
+}
+
+async function buildDelivery(options: SendOptions): Promise<PreparedDelivery> {
   const { source, type, file, fixture } = options;
   const { provider, signer } = source;
   const samples = await samplesOf(provider);

@@ -37,7 +37,7 @@ export const createSchemeSigner = (scheme: Scheme): Signer => ({
   provesBody: scheme.kind !== 'token',
   sign(secret, delivery) {
     const body = stampBody(scheme, secret, delivery);
-    return { body, headers: signDelivery(scheme, secret, { ...delivery, body }) };
+    return { body, headers: explained(() => signDelivery(scheme, secret, { ...delivery, body })) };
   },
 });
 
@@ -49,7 +49,7 @@ export const createSchemeSigner = (scheme: Scheme): Signer => ({
  */
 export function stampBody(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Uint8Array {
   if (!wantsStamp(scheme)) return delivery.body;
-  const stamps = signedStamps(scheme, secret, delivery);
+  const stamps = explained(() => signBody(scheme, secret, delivery));
   const value = jsonBody(delivery.body);
   if (!isRecord(value)) {
     throw new UserError('The body must be a JSON object, because this provider puts the timestamp in it.');
@@ -63,9 +63,10 @@ const wantsStamp = (scheme: Scheme): boolean =>
   scheme.kind !== 'token' &&
   (scheme.field !== undefined || (typeof scheme.timestamp?.from === 'object' && 'json' in scheme.timestamp.from));
 
-function signedStamps(scheme: Scheme, secret: string, delivery: UnsignedDelivery) {
+/** Reports a signed value that the delivery lacks as the user's mistake. */
+function explained<Result>(sign: () => Result): Result {
   try {
-    return signBody(scheme, secret, delivery);
+    return sign();
   } catch (error) {
     if (error instanceof RangeError) throw new UserError(`Cannot sign the body: ${error.message}`);
     throw error;

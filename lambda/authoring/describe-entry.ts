@@ -4,6 +4,7 @@ import type { Source, Sources } from './define-sources.ts';
 import { describeTables, type TableDefinitions } from './define-tables.ts';
 import { type Forwarding, forwardingOf } from './forwarding.ts';
 import type { Consumer } from './once-consumer.ts';
+import { presetProblems } from './preset-problems.ts';
 import { publishedBy } from './publishing.ts';
 import { allRulesOf } from './repairs.ts';
 import { longestRetryFor } from './retry-for.ts';
@@ -48,6 +49,8 @@ export interface SourceDescription {
   readonly hasAmbiguousEntries?: boolean;
   /** Whether its event ID is read from the same place as its event type. */
   readonly hasTypeAsId?: boolean;
+  /** Describes the parts of its preset that cannot work. */
+  readonly presetProblems?: readonly string[];
   /** For each rule with `order`: its scope, and whether its sequences are in PostgreSQL instead of DynamoDB. */
   readonly orders?: readonly { readonly scope: string | undefined; readonly isSql: boolean }[];
   /** Whether a handler commits to PostgreSQL. */
@@ -107,6 +110,7 @@ export const describeSources = (sources: Sources): readonly SourceDescription[] 
 function describeSource(source: Source): SourceDescription {
   const { name, provider, onFailure, quietAfter, reconcileEvery, rules } = source;
   const unscoped = [...rules.values()].filter(({ order }) => order !== undefined && order.scope === undefined);
+  const problems = presetProblems(source);
   const forwardings = [...rules.values()].flatMap(({ handle }) => forwardingOf(handle) ?? []);
   return {
     name,
@@ -128,6 +132,7 @@ function describeSource(source: Source): SourceDescription {
     usesDefaultScope: unscoped.some(({ handle }) => String(handle).includes('alsoOnce')),
     hasAmbiguousEntries: provider.parkEqualEntries === true && provider.id.length === 0,
     hasTypeAsId: hasTypeAsId(source),
+    ...(problems.length > 0 && { presetProblems: problems }),
     orders: [...rules.values()].flatMap(({ order, handle }) =>
       order === undefined ? [] : { scope: order.scope, isSql: isSqlHandler(handle) },
     ),

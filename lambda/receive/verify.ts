@@ -13,6 +13,7 @@ import type { Invocation } from '../core/ports.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { RejectionReason, Verification } from '../providers/engine/scheme.ts';
 import { verifySignature } from '../providers/engine/signature.ts';
+import { readsBodyFirst } from '../providers/engine/signed-headers.ts';
 import { MAX_UNVERIFIED_BYTES } from '../providers/engine/unverified-body.ts';
 import type { CodeVerdict } from './verify-async.ts';
 import { verifyByCode } from './verify-by-code.ts';
@@ -75,7 +76,7 @@ export async function verify(
 /** Whether the scheme parses the body before it is verified. */
 function opensBody(scheme: AnyPreset['scheme']): boolean {
   if (scheme.kind === 'code') return scheme.leavesBodyClosed !== true;
-  return scheme.kind !== 'token' && scheme.field !== undefined;
+  return scheme.kind !== 'token' && readsBodyFirst(scheme);
 }
 
 // A secret that cannot be decoded is a configuration error, so the sender gets 503 instead of 401.

@@ -10,6 +10,10 @@ import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts
 export function warnAboutSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
   warnAboutDefaultScope(scope, sources);
   warnAboutOrderStores(scope, sources);
+  for (const { name, presetProblems } of sources) {
+    if (presetProblems === undefined) continue;
+    Annotations.of(scope).addWarningV2(`oncehook:preset:${name}`, `Source "${name}": ${presetProblems.join(' ')}`);
+  }
   for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, hasTypeAsId, forwards } of sources) {
     if (forwards?.isLoopback === true) {
       Annotations.of(scope).addWarningV2(

@@ -5,10 +5,12 @@ import { describeSources } from '../../lambda/authoring/describe-entry.ts';
 import type { EventRule, Handler, OrderRule, WebhookEvent, Work } from '../../lambda/core/handler/handler.ts';
 import { forward } from '../../lambda/entry/forward.ts';
 import { postgres } from '../../lambda/postgres.ts';
+import { hmacScheme } from '../../lambda/providers/engine/define-preset.ts';
 import type { EventTime } from '../../lambda/providers/engine/preset.ts';
 import { hmac } from '../../lambda/providers/hmac.ts';
 import { stripe } from '../../lambda/providers/stripe.ts';
 import { warnAboutSources } from '../../lib/config/source-warnings.ts';
+import { aCustomPreset } from '../unit/providers/a-custom-preset.ts';
 import { aPreset, aStack, someSources } from './a-stack.ts';
 
 type Sequence = (event: WebhookEvent<Changed>) => number | bigint | string;
@@ -41,6 +43,24 @@ describe("a source's retry strategy", () => {
 
   it('gets no warning if the provider never redelivers, because failed events are queued', () => {
     expect(warningsOf(someSources({ repo: aPreset({ redelivers: false }) }))).toEqual([]);
+  });
+});
+
+describe('a preset that cannot work', () => {
+  it('gets a warning with the reason, and does not stop the other sources', () => {
+    const stack = new Stack();
+    const on = { thing: async () => {} };
+    const provider = aCustomPreset({ scheme: hmacScheme({ header: 'x-s', signed: ['id', 'body'] }) });
+
+    warnAboutSources(
+      stack,
+      describeSources(defineSources({ broken: { provider, on }, shop: { provider: aPreset(), on } })),
+      false,
+    );
+
+    expect(stack.node.metadata.map(({ type, data }) => `${type} ${data}`)).toEqual([
+      expect.stringMatching(/^aws:cdk:warning Source "broken": .*no idHeader/),
+    ]);
   });
 });
 

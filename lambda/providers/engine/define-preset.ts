@@ -6,6 +6,7 @@ import { type OptionRules, type OptionValues, readOptions } from '../../core/opt
 import { hours, seconds } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
 import type { CodeScheme } from './code-scheme.ts';
+import { withLowerCaseHeaders } from './header-case.ts';
 import type { ProviderPreset } from './preset.ts';
 import type { HmacScheme, Scheme, SecretFormat, SignatureFields, SignaturePlace } from './scheme.ts';
 
@@ -26,13 +27,19 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
 
 /**
  * Defines a preset for a provider that `hmac()` cannot describe. `body` defaults to `json` and `successStatus` to 200.
- * Handlers see `content-type`, `user-agent`, `headers` and `retryHeaders`. Write all header names in lower case. The result is deeply
- * frozen.
+ * Handlers see `content-type`, `user-agent`, `headers` and `retryHeaders`. The result is deeply frozen.
+ *
+ * Write header names in lower case. Capitals are converted, except where that would change the IDs of a deployed source.
+ * Synthesis warns about those names, and about a preset that cannot work.
  */
 export function definePreset<AScheme extends Scheme | CodeScheme>(
   particulars: Particulars<AScheme>,
 ): ProviderPreset<AScheme> {
-  return buildPreset(particulars);
+  const preset = withLowerCaseHeaders(buildPreset(particulars));
+  const { id, unnamed, requiresId = id.length > 0 && unnamed === undefined } = preset;
+  const checked = { ...preset, requiresId };
+  freezeDeeply(checked);
+  return checked;
 }
 
 /** Completes and freezes a preset. Built-in presets call it directly, so their header names must be lower case. */

@@ -2,7 +2,7 @@
 import { type OptionRule, type OptionValues, oneOf, optional, textOf } from '../../core/options.ts';
 import { optionsError } from './define-preset.ts';
 import type { Handshake } from './handshake.ts';
-import { type Location, type LocationText, parseLocation } from './location.ts';
+import { AUTHENTICATING, type Location, type LocationText, parseLocation } from './location.ts';
 import type { BodyFormat, ProviderPreset } from './preset.ts';
 
 /** An unsigned request that checks the URL: a method, or `form:NAME` for a posted form with only that field. */
@@ -30,9 +30,6 @@ export interface GenericOptions {
 }
 
 export const DEFAULT_TYPE = 'event';
-
-/** Headers that carry credentials. Handlers never see them, because they may log or store their headers. */
-const AUTHENTICATING = ['authorization', 'proxy-authorization', 'cookie', 'set-cookie', 'x-api-key'];
 
 export const locationRule = (): OptionRule<Location> =>
   textOf('a location such as header:x-event-id or $.data.id', parseLocation);

@@ -27,6 +27,15 @@ export function parsePath(text: string): readonly string[] | undefined {
 export const parseHeaderName = (text: string): string | undefined =>
   HEADER_NAME.test(text) ? text.toLowerCase() : undefined;
 
+/** Headers that carry credentials. Handlers never see them, because they may log or store their headers. */
+export const AUTHENTICATING: readonly string[] = [
+  'authorization',
+  'proxy-authorization',
+  'cookie',
+  'set-cookie',
+  'x-api-key',
+];
+
 const FIELD_NAME = /^[A-Za-z_][A-Za-z0-9_-]*$/;
 
 /** @see https://www.rfc-editor.org/rfc/rfc9110#section-5.6.2 */

@@ -23,7 +23,7 @@ export interface SignedTimestamp {
   readonly toleranceSeconds?: number | { readonly past: number; readonly future: number };
 }
 
-/** One part of the signed bytes. `url` is the source's `publicUrl`, and `json` is a path in the body. */
+/** One part of the signed bytes. `url` is the source's `publicUrl`, and `json` is a path in a JSON body of at most 1 MiB. */
 export type SignedPart =
   | 'body'
   | 'timestamp'

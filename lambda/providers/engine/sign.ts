@@ -4,6 +4,7 @@ import { UserError } from '../../core/user-error.ts';
 import { computeSignature, type DigestScheme } from './digest.ts';
 import type { Scheme, SignatureFormat, SignedTimestamp } from './scheme.ts';
 import { decodeSecret } from './secret-key.ts';
+import { readsBodyFirst } from './signed-headers.ts';
 import { readSignedBody } from './unverified-body.ts';
 
 /** The parts of a delivery that a provider may sign. */
@@ -27,7 +28,7 @@ export const whyUnsignable = (scheme: Scheme): string | undefined =>
 
 /**
  * Returns the signature headers that the provider would send, for `oncehook send` and for tests. Verification code
- * never imports this. For a scheme whose signature is in the body, use {@link signBody}; no header is needed then.
+ * never imports this. For a scheme whose signature is in the body, also use {@link signBody}.
  *
  * @returns Only the headers that the scheme verifies, with lower-case names. There is no content type or event type.
  * @throws UserError if the secret is empty or cannot be decoded, or if the scheme needs a private key (see
@@ -37,9 +38,9 @@ export function signDelivery(scheme: Scheme, secret: string, delivery: UnsignedD
   const key = keyOf(scheme, secret);
   if (scheme.kind === 'token') return { [scheme.header]: secret };
   assertSignable(scheme);
-  if (scheme.header === undefined) return {};
-  const { timestamp, signature } = proofOf(scheme, key, delivery);
-  const headers: Record<string, string> = { [scheme.header]: signature };
+  const timestamp = writeTimestamp(scheme.timestamp, delivery.timestamp);
+  const headers: Record<string, string> = {};
+  if (scheme.header !== undefined) headers[scheme.header] = signatureOf(scheme, key, delivery, timestamp);
   if (scheme.idHeader !== undefined) headers[scheme.idHeader] = delivery.id;
   const from = scheme.timestamp?.from;
   if (typeof from === 'object' && 'header' in from) headers[from.header] = timestamp;
@@ -62,13 +63,15 @@ export function signBody(scheme: Scheme, secret: string, delivery: UnsignedDeliv
   const key = keyOf(scheme, secret);
   if (scheme.kind === 'token') return [];
   assertSignable(scheme);
-  const { timestamp, signature } = proofOf(scheme, key, delivery);
+  const timestamp = writeTimestamp(scheme.timestamp, delivery.timestamp);
   const from = scheme.timestamp?.from;
   // Mailgun, whose signature is also in the body, writes the time as a string. Other providers write a number.
-  const time = scheme.field === undefined ? Number(timestamp) : timestamp;
+  const time = scheme.field === undefined && scheme.timestamp?.unit !== 'iso8601' ? Number(timestamp) : timestamp;
   return [
     ...(typeof from === 'object' && 'json' in from ? [{ path: from.json, value: time }] : []),
-    ...(scheme.field === undefined ? [] : [{ path: scheme.field, value: signature }]),
+    ...(scheme.field === undefined
+      ? []
+      : [{ path: scheme.field, value: signatureOf(scheme, key, delivery, timestamp) }]),
   ];
 }
 
@@ -83,12 +86,15 @@ function assertSignable(scheme: Scheme): asserts scheme is DigestScheme {
   if (why !== undefined) throw new UserError(why);
 }
 
-/** Returns the timestamp and signature in the provider's format. */
-function proofOf(scheme: DigestScheme, key: Uint8Array, delivery: UnsignedDelivery) {
-  const timestamp = writeTimestamp(scheme.timestamp, delivery.timestamp);
-  const fieldAt = scheme.field === undefined ? undefined : readSignedBody(delivery.body);
+/** Returns the signature in the provider's format. */
+function signatureOf(scheme: DigestScheme, key: Uint8Array, delivery: UnsignedDelivery, timestamp: string): string {
+  const read = readsBodyFirst(scheme) ? readSignedBody(delivery.body) : undefined;
+  const from = scheme.timestamp?.from;
+  // A timestamp that belongs in the body may not have been written yet.
+  const fieldAt = (path: readonly string[]): string | undefined =>
+    typeof from === 'object' && 'json' in from && `${from.json}` === `${path}` ? timestamp : read?.(path);
   const signature = computeSignature(scheme, key, { method: 'POST', ...delivery, timestamp, fieldAt });
-  return { timestamp, signature: writeSignature(scheme.format, signature, timestamp) };
+  return writeSignature(scheme.format, signature, timestamp);
 }
 
 /** Formats a time in the scheme's unit. */

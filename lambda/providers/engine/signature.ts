@@ -12,6 +12,7 @@
  * Three kinds of scheme differ from this. A public-key scheme has no digest to compare: Node's crypto module verifies
  * the signature, and only the sender can sign. Some older schemes use a plain hash of the secret and the bytes instead
  * of an HMAC. A token scheme sends the secret itself in a header, which authenticates the sender but not the content.
+ * A scheme of any kind that signs single fields must parse the body first, within the limits of `unverified-body.ts`.
  *
  * The checks run in this order:
  *

@@ -25,7 +25,7 @@ export type SignedHeaders =
       readonly signatures: readonly string[];
       readonly timestamp: ReadTimestamp | undefined;
       readonly id: string | undefined;
-      /** Reads body fields. It is set only if the signature itself is in the body. */
+      /** Reads body fields. It is set only if {@link readsBodyFirst}. */
       readonly fieldAt: FieldReader | undefined;
     }
   | { readonly kind: 'rejected'; readonly reason: RejectionReason };
@@ -33,13 +33,21 @@ export type SignedHeaders =
 type FieldReader = (path: readonly string[]) => string | undefined;
 type Headers = Readonly<Record<string, string>>;
 
+/** Whether the signature, or one of the values that it covers, is a field of the body, which must then be parsed first. */
+export const readsBodyFirst = ({ field, signed, timestamp }: SignatureScheme): boolean =>
+  field !== undefined ||
+  signed
+    .map((part) => (part === 'timestamp' ? timestamp?.from : part))
+    .some((at) => typeof at === 'object' && 'json' in at);
+
 /**
  * Reads and validates every value that the scheme needs before comparing signatures. It does no hashing, and parses the
- * body only if the signature is in it.
+ * body only if {@link readsBodyFirst}.
  */
 export function readSignedHeaders(scheme: SignatureScheme, headers: Headers, body: Uint8Array): SignedHeaders {
-  const fieldAt = scheme.field === undefined ? undefined : readSignedBody(body);
-  if (scheme.field !== undefined && fieldAt === undefined) return rejected('unreadable_body');
+  const isParsed = readsBodyFirst(scheme);
+  const fieldAt = isParsed ? readSignedBody(body) : undefined;
+  if (isParsed && fieldAt === undefined) return rejected('unreadable_body');
 
   const place = scheme.field === undefined ? headers[scheme.header] : fieldAt?.(scheme.field);
   if (!hasText(place)) return rejected('missing_header');

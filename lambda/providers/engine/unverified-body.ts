@@ -1,6 +1,6 @@
 /**
- * Parses bodies that have not been verified yet. Some providers put the signature in the body, so anyone who knows the
- * URL can make the receiver parse one. Three limits keep that cheap: such a scheme gets at most
+ * Parses bodies that have not been verified yet. Some providers put the signature in the body, or sign some of its
+ * fields, so anyone who knows the URL can make the receiver parse one. Three limits keep that cheap: such a scheme gets at most
  * {@link MAX_UNVERIFIED_BYTES}, JSON is parsed without preserving large integers (which would take ten times as long),
  * and a form's fields are counted before any is decoded.
  */

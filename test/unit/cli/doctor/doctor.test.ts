@@ -7,6 +7,7 @@ import {
   defineSources,
   github,
   gitlab,
+  hmacScheme,
   hours,
   microsoftGraph,
   postmark,
@@ -17,6 +18,7 @@ import {
 import type { CodeScheme } from '../../../../lambda/providers/engine/code-scheme.ts';
 import { createReceiver, type Receiver } from '../../../support/receiver.ts';
 import { sources } from '../../../support/three-sources.ts';
+import { aCustomPreset, MERCADO_PAGO, TOKEN } from '../../providers/a-custom-preset.ts';
 import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
 import { aResponse, postTo } from '../an-operator.ts';
 
@@ -245,6 +247,33 @@ describe('a doctor probe with a valid signature', () => {
       'skip  probe of stripe, signed: the source would handle or park the probe. Send a test event from the provider instead.',
     ]);
     expect([receiver.queued(), receiver.parked()]).toEqual([[], []]);
+  });
+});
+
+describe('doctor, with custom presets', () => {
+  it('reports each one that cannot be probed, and probes the later sources', async () => {
+    const on = { paid: async () => {} };
+    const custom = defineSources({
+      unusable: { provider: aCustomPreset({ scheme: hmacScheme({ header: 'x-s', signed: ['id', 'body'] }) }), on },
+      throwing: { provider: aCustomPreset({ id: [{ derive: (body) => Object(body).data.id }] }), on },
+      mercado: { provider: aCustomPreset({ scheme: MERCADO_PAGO }), on },
+      token: { provider: aCustomPreset({ scheme: TOKEN }), on },
+    });
+    const secrets = Object.fromEntries([...custom.keys()].map((name) => [name, ['ab'.repeat(32)]]));
+    scene.secrets.overwrite(JSON.stringify(secrets));
+    receiver = await createReceiver(custom, secrets);
+    const operator = scene.operate({ loadSources: async () => custom, post });
+
+    await operator.run('doctor');
+
+    expect(operator.printed.slice(-6)).toEqual([
+      expect.stringMatching(/^fail {2}probe of unusable: .*no idHeader/),
+      expect.stringMatching(/^fail {2}probe of throwing: .*reading 'id'/),
+      'ok    probe of mercado with a wrong signature: 401 unauthenticated',
+      'ok    probe of mercado, signed: 200 ignored',
+      'ok    probe of token with a wrong signature: 401 unauthenticated',
+      'ok    probe of token, signed: 200 ignored',
+    ]);
   });
 });
 

@@ -1,0 +1,182 @@
+import { createHash, createHmac } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { describeSources } from '../../../lambda/authoring/describe-entry.ts';
+import { presetProblems } from '../../../lambda/authoring/preset-problems.ts';
+import {
+  type AnyPreset,
+  type definePreset,
+  defineSources,
+  type Handler,
+  hmacScheme,
+  type Scheme,
+} from '../../../lambda/oncehook.ts';
+import { MAX_UNVERIFIED_BYTES } from '../../../lambda/providers/engine/unverified-body.ts';
+import { T0 } from '../../support/manual-clock.ts';
+import { createReceiver } from '../../support/receiver.ts';
+import { aCustomPreset, MERCADO_PAGO, TOKEN, UNUSABLE_SCHEMES } from './a-custom-preset.ts';
+import { sourceOf } from './contract/delivery.ts';
+import { factories } from './factories.ts';
+
+const SECRET = 'a secret, long enough';
+const NOW = Math.floor(T0 / 1000);
+const BODY = '{"id":"e1","type":"paid","data":{"id":"123"}}';
+const BODY_HASH = `body_${createHash('sha256').update(BODY).digest('hex')}`;
+const sign = (text: string): string => createHmac('sha256', SECRET).update(text).digest('hex');
+const on = { '*': async () => {} };
+
+/** Sends one delivery, and returns its status and what the handler saw. */
+async function deliver(provider: AnyPreset, headers: Record<string, string>, body = BODY, more: object = {}) {
+  const seen: Parameters<Handler>[0][] = [];
+  const handle: Handler = async (event) => void seen.push(event);
+  const sources = defineSources({ shop: { provider, on: { '*': handle }, ...more } });
+  const receiver = await createReceiver(sources, { shop: [SECRET] }, 2 * MAX_UNVERIFIED_BYTES);
+  const { statusCode } = await receiver.send('shop', { headers, body });
+  return { statusCode, event: seen[0], rejection: receiver.rejections[0], outcome: receiver.outcomes[0] };
+}
+
+const problemsOf = (provider: AnyPreset, more: object = {}) =>
+  describeSources(defineSources({ shop: { provider, on, ...more } }))[0]?.presetProblems ?? [];
+
+describe('a signature in a header that covers a field of the body', () => {
+  const provider = aCustomPreset({ scheme: MERCADO_PAGO });
+  const headers = { 'x-request-id': 'r1', 'x-signature': `ts=${NOW},v1=${sign(`id:123;request-id:r1;ts:${NOW};`)}` };
+
+  it("verifies Mercado Pago's delivery", async () => {
+    expect((await deliver(provider, headers)).event?.id).toBe('e1');
+    expect(problemsOf(provider)).toEqual([]);
+  });
+
+  it.each([
+    [BODY.replace('123', '124'), 'signature_mismatch'],
+    ['{"id":"e1","type":"paid"}', 'missing_field'],
+    ['id=123', 'unreadable_body'],
+  ])('rejects the body %s as %s', async (body, reason) => {
+    expect((await deliver(provider, headers, body)).rejection).toEqual({ kind: 'unauthenticated', reason });
+  });
+
+  it.each([
+    [0, 200],
+    [1, 413],
+  ])('responds to a body of 1 MiB + %i bytes with %i', async (extra, status) => {
+    expect((await deliver(provider, headers, BODY.padEnd(MAX_UNVERIFIED_BYTES + extra))).statusCode).toBe(status);
+  });
+
+  it('verifies a signed timestamp that is in the body, and checks its age', async () => {
+    const timestamp = { from: { json: ['at'] }, unit: 's', toleranceSeconds: 300 } as const;
+    const timed = aCustomPreset({ scheme: hmacScheme({ header: 'x-s', timestamp, signed: ['timestamp', 'body'] }) });
+    const send = (at: number, body = `{"id":"e1","type":"paid","at":${at}}`) =>
+      deliver(timed, { 'x-s': sign(`${at}${body}`) }, body);
+
+    expect((await send(NOW)).statusCode).toBe(200);
+    expect((await send(NOW - 301)).rejection).toMatchObject({ reason: 'timestamp_too_old' });
+  });
+});
+
+describe('a capitalized header name', () => {
+  const timestamp = { from: { header: 'X-Time' }, unit: 's' } as const;
+  const signed = { 'x-s': sign(BODY), 'x-id': 'h1', 'x-type': 'refunded', 'x-time': `${NOW}`, 'x-shop': 'acme' };
+  const inHeaders = { id: [{ header: 'X-Id' }], type: [[{ header: 'X-Type' }]] };
+  const verify = () => ({ kind: 'verified', secretIndex: 0 }) as const;
+
+  it.each<[string, AnyPreset['scheme']]>([
+    ['a token', TOKEN],
+    ['a signature', hmacScheme({ header: 'X-S' })],
+    ['idHeader', hmacScheme({ header: 'x-s', idHeader: 'X-Id' })],
+    ['a timestamp', hmacScheme({ header: 'x-s', timestamp })],
+    ['requires', { kind: 'code', requires: ['X-S'], secret: TOKEN.secret, verify }],
+  ])('works in %s, and then also as the ID and the type', async (_place, scheme) => {
+    const provider = aCustomPreset({ scheme, ...inHeaders, defaultType: 'event' });
+
+    const { event } = await deliver(provider, { ...signed, authorization: SECRET });
+
+    expect([event?.id, event?.type, problemsOf(provider)]).toEqual(['h1', 'refunded', []]);
+  });
+
+  it('works as the only type, without which no event was accepted', async () => {
+    const { event } = await deliver(aCustomPreset(inHeaders), signed);
+
+    expect([event?.id, event?.type]).toEqual(['h1', 'refunded']);
+  });
+
+  it('keeps the IDs and types of a preset that 0.4.0 accepted events for, and is reported', async () => {
+    const provider = aCustomPreset({ ...inHeaders, defaultType: 'event' });
+
+    const { event, outcome } = await deliver(provider, signed);
+
+    expect([event?.id, event?.type]).toEqual([BODY_HASH, 'event']);
+    expect(outcome).toMatchObject({ warnings: ['missing-id'] });
+    expect(problemsOf(provider)).toEqual([expect.stringMatching(/X-Id, X-Type.*lower case.*applied again/)]);
+  });
+
+  it('works in the lists of headers, in other signatures and in a URL check', async () => {
+    const provider = aCustomPreset({
+      headers: ['X-Shop'],
+      tagHeaders: ['X-Shop'],
+      retryHeaders: { 'X-Attempt': '1' },
+      otherSignatures: [hmacScheme({ header: 'X-Old' })],
+      handshake: [{ kind: 'fixed', mark: { at: { header: 'X-Type' }, is: 'Ping' }, status: 204 }],
+    });
+
+    expect((await deliver(provider, signed)).event?.headers).toMatchObject({ 'x-shop': 'acme' });
+    expect((await deliver(provider, { ...signed, 'x-type': 'Ping' })).statusCode).toBe(204);
+    expect(provider).toMatchObject({
+      tagHeaders: ['x-shop'],
+      retryHeaders: { 'x-attempt': '1' },
+      otherSignatures: [{ header: 'x-old' }],
+    });
+    expect(problemsOf(provider)).toEqual([]);
+  });
+
+  it("stays hidden from the source's id function, whose IDs it would change, and is reported", async () => {
+    const provider = aCustomPreset({ headers: ['X-Shop', 'x-id'] });
+    const id = ({ headers }: { headers: Record<string, string> }) => `${headers['x-shop']}:${headers['x-id']}`;
+
+    expect((await deliver(provider, signed, BODY, { id })).event?.id).toBe('undefined:h1');
+    expect(problemsOf(provider, { id })).toEqual([expect.stringContaining('id function does not see x-shop')]);
+  });
+
+  it('does not start to expose a credential that is listed in headers', async () => {
+    const provider = aCustomPreset({ scheme: { ...TOKEN, header: 'x-token' }, headers: ['X-Token', 'Cookie'] });
+
+    const { event } = await deliver(provider, { 'x-token': SECRET, cookie: 'a=b' });
+
+    expect(JSON.stringify(event?.headers)).not.toMatch(/token|cookie/i);
+    expect(problemsOf(provider)).toEqual([expect.stringContaining('X-Token, Cookie')]);
+  });
+});
+
+describe('a preset that cannot work', () => {
+  it.each<readonly [Scheme, string]>(UNUSABLE_SCHEMES)('loads with the scheme %j, and reports: %s', (scheme, why) => {
+    expect(problemsOf(aCustomPreset({ scheme }))).toEqual([expect.stringContaining(why)]);
+  });
+
+  it.each<[Partial<Parameters<typeof definePreset>[0]>, string]>([
+    [{ type: [] }, 'no event has a type'],
+    [{ id: [{ header: 'x-id:' }] }, '"x-id:" is not a valid header name'],
+    [{ handshake: [{ kind: 'echo-header', header: 'X-Nonce' as never, field: 'a' }] }, 'must contain "challenge"'],
+    [{ body: 'text', defaultType: 'event' }, "a 'text' body has no fields"],
+    [{ batch: [], id: [[{ header: 'x-id' }, { json: ['n'] }]] }, 'Add x-id to headers'],
+    [{ unnamed: 'delivery', id: [], eventTime: { from: { header: 'x-t' }, unit: 's' } }, 'Remove eventTime'],
+  ])('loads with %j, and reports: %s', (changes, why) => {
+    expect(problemsOf(aCustomPreset(changes))).toEqual([expect.stringContaining(why)]);
+  });
+});
+
+describe('an event that lacks the ID of a custom preset', () => {
+  it.each([
+    [{ id: [{ json: ['eventId'] }] }, ['missing-id']],
+    [{ id: [{ json: ['eventId'] }], unnamed: 'body' }, undefined],
+    [{ id: [] }, undefined],
+    [{ id: [], unnamed: 'delivery' }, undefined],
+  ] as const)('with %j has the warnings %j', async (changes, warnings) => {
+    const { outcome } = await deliver(aCustomPreset(changes), { 'x-s': sign(BODY) });
+
+    expect(outcome).toEqual({ kind: 'processed', attempt: 1, warnings });
+  });
+});
+
+describe('a preset of this package', () => {
+  it.each([...factories].filter(([, factory]) => factory.length === 0))('has no problem: %s', (_name, factory) => {
+    expect(presetProblems(sourceOf(factory()))).toEqual([]);
+  });
+});
