@@ -163,6 +163,7 @@ export function defineSources(
       // wrong for a source that forwards.
       found.push(...(unsendable.length > 0 ? new Set(unsendable) : conflictsIn(source)));
       found.push(...typeAsIdProblems(source));
+      if (findTenant !== undefined) found.push(...conflictsWithTenants(source, isForwarding));
       if (rateLimit !== undefined && values.process === 'inline')
         found.push(
           "rateLimit queues the source's events. Remove process: 'inline', or set rateLimit on some rules only",
@@ -252,6 +253,26 @@ function conflictsIn({ provider, process, onFailure, publicUrl, rules }: Source)
   if (!signsUrl(provider) && publicUrl !== undefined) {
     problems.push(`publicUrl is not needed: ${provider.name} does not sign the URL`);
   }
+  return problems;
+}
+
+function conflictsWithTenants(
+  { provider, reconcileEvery, publicUrl }: Source,
+  isForwarding: boolean,
+): readonly string[] {
+  const problems: string[] = [];
+  if (isForwarding)
+    problems.push('findTenant cannot be combined with forward: the route could not tell the tenants apart');
+  if (reconcileEvery !== undefined)
+    problems.push('findTenant cannot be combined with reconcileEvery: reconciliation reads one account');
+  const { scheme } = provider;
+  if (scheme.secret.publicKey !== undefined || (scheme.kind === 'code' && scheme.privateKey === true)) {
+    problems.push(
+      `findTenant cannot be used: ${provider.name} signs with its private key, so no secret proves whose delivery it is`,
+    );
+  }
+  if (publicUrl !== undefined && /^[^?]*\{/.test(publicUrl))
+    problems.push("publicUrl must end in the source: the tenant's name is appended to it");
   return problems;
 }
 

@@ -17,7 +17,9 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
   readonly provider: AnyPreset;
   /**
    * Gives each customer its own URL, `<source>/<name>`, and its own secrets, which stay in your store. It has two
-   * seconds, and its results are cached for up to a minute. If it throws, the response is 503.
+   * seconds. A new tenant or secret works within five seconds, and a removed one stops within a minute. An unknown name
+   * gets 401, and an error gets 503. It cannot be combined with `forward`, `reconcileEvery`, or a provider that signs with
+   * a private key.
    *
    * @default one URL, and secrets in Secrets Manager
    */
@@ -137,7 +139,8 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
   readonly reconcileApiUrl?: string;
   /**
    * The webhook URL exactly as registered, required for providers that sign it (Square, HubSpot, Twilio). The request's
-   * host and path are not trusted. Its query string is appended if this URL has none.
+   * host and path are not trusted. Its query string is appended if this URL has none. With `findTenant`, leave out the
+   * tenant's name, which is added to the path.
    */
   readonly publicUrl?: string;
 }
