@@ -32,6 +32,23 @@ describe('readRequest', () => {
     expect(readRequest(event, T0)?.source).toBe(rawPath.split('/').at(-1));
   });
 
+  it.each([
+    ['ANY /in/shop/{tenant}', '/prod/in/shop/acme', 'acme', { source: 'shop', tenantName: 'acme' }],
+    ['ANY /in/shop/{tenant}', '/in/shop/a%2Fb', 'a/b', { source: 'shop', tenantName: 'a/b' }],
+    ['ANY /in/shop/{tenant}', '/in/shop/%2541', '%41', { source: 'shop', tenantName: '%41' }],
+    [undefined, '/in/shop/shop', 'shop', { source: 'shop', tenantName: 'shop' }],
+    ['ANY /{tenant}/shop', '/acme/shop', 'acme', { source: 'shop', tenantName: undefined }],
+  ])(
+    "reads the route %s with the path %s, and does not decode a tenant's name again",
+    (routeKey, rawPath, tenant, want) => {
+      const event = { ...toApiEvent('x', { body: '' }), routeKey, rawPath, pathParameters: { tenant } };
+
+      const { source, tenantName } = readRequest(event, T0) ?? {};
+
+      expect({ source, tenantName }).toEqual(want);
+    },
+  );
+
   it('ignores forwarding headers when it determines the source', () => {
     const event = toApiEvent('stripe', {
       body: '',

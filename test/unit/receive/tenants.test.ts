@@ -59,6 +59,14 @@ describe("a delivery to a tenant's URL", () => {
     expect(lookups).toEqual(['acme']);
   });
 
+  it("gives the source's id function the source and the tenant separately", async () => {
+    const { deliver, inboxKeys } = await makeTenantReceiver({ id: ({ source, tenant }) => `${source}-${tenant}` });
+
+    await deliver('acme');
+
+    expect(await inboxKeys()).toEqual(['shop/t1#shop-t1']);
+  });
+
   it.each(['shop', 'plain/acme', 'other/acme'])('gets 404 at /%s, without a lookup', async (path) => {
     const { receiver, lookups } = await makeTenantReceiver();
 
