@@ -94,9 +94,9 @@ export const METRICS = {
   parked: 'Parked',
   /** Deliveries rejected, for example for an invalid signature. */
   rejected: 'Rejected',
-  /** Rejected deliveries whose signature is well-formed but matches no secret. Excludes the probes of `doctor`. */
+  /** Rejected deliveries whose signature is well-formed but matches no secret. Excludes the probes of `doctor`, and sources with `findTenant`. */
   wrongSignature: 'WrongSignature',
-  /** Events signed with a source's previous secret, during a rotation. */
+  /** Events signed with a source's previous secret, during a rotation. For a tenant, see the log field `secretIndex` instead. */
   previousSecret: 'PreviousSecret',
   /** Deliveries that got a 5xx response. */
   notAcknowledged: 'NotAcknowledged',
@@ -171,6 +171,8 @@ export const LOG_FIELDS = {
   source: 'source',
   /** The tenant of the event or message, if its source has `findTenant`. */
   tenant: 'tenant',
+  /** The name in the URL of a rejected request to a tenant. Anyone can choose it, and an invalid one is omitted. */
+  tenantName: 'tenantName',
   /** The deduplication key. */
   eventId: 'eventId',
   /** The most specific event type. */

@@ -7,6 +7,7 @@ import { DOCTOR_HEADER, LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } 
 import { assertNever } from '../../core/assert-never.ts';
 import { cutText } from '../../core/encoding/cut-text.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
+import { isTenantName, splitTenant } from '../../core/inbox/tenant-keys.ts';
 import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause, type Rejection } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
 import { isRepairSource } from '../../core/repair.ts';
@@ -68,7 +69,9 @@ export function createTelemetry(
       if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
         values.push(counted(METRICS.databaseUnavailable));
       if (event.queuedFor !== undefined) values.push(queuedAge(event.queuedFor));
-      if ((event.secretIndex ?? 0) > 0 && !isProbe) values.push(counted(METRICS.previousSecret, count));
+      // The metric tells an operator when to drop the source's own secret. Tenants rotate theirs independently.
+      if ((event.secretIndex ?? 0) > 0 && !isProbe && splitTenant(event.source).tenant === undefined)
+        values.push(counted(METRICS.previousSecret, count));
       measures = [];
       const level = counts.includes(METRICS.failed) ? 'ERROR' : 'INFO';
       log.write(level, OUTCOME_MESSAGE, fields, { source: event.source, values });
@@ -77,13 +80,16 @@ export function createTelemetry(
     deliveryRejected(request, rejection, isSource) {
       // An unknown source name is untrusted input, so it is never used as a dimension or log field.
       const source = isSource ? request.source : undefined;
+      const { tenantName } = request;
       const fields = {
         [LOG_FIELDS.outcome]: rejection.kind,
         [LOG_FIELDS.source]: source,
+        [LOG_FIELDS.tenantName]: isSource && isTenantName(tenantName ?? '') ? tenantName : undefined,
         ...('reason' in rejection ? { [LOG_FIELDS.reason]: rejection.reason } : {}),
       };
       const values = [counted(METRICS.rejected)];
-      if (isWrongSignature(rejection) && request.headers[DOCTOR_HEADER] === undefined)
+      // A tenant's wrong secret is that tenant's problem, and does not show that the source is misconfigured.
+      if (isWrongSignature(rejection) && request.headers[DOCTOR_HEADER] === undefined && tenantName === undefined)
         values.push(counted(METRICS.wrongSignature));
       log.write('WARN', 'delivery rejected', fields, { source, values });
     },
