@@ -29,6 +29,7 @@ export function buildFunctions(
       __dirname: 'import.meta.dirname',
       __filename: 'import.meta.filename',
       ...(job.omitHistory === true && { ONCEHOOK_OMIT_HISTORY: 'true' }),
+      ...(job.omitTenants === true && { ONCEHOOK_OMIT_TENANTS: 'true' }),
       ...(targetKinds.length === 0 && { ONCEHOOK_OMIT_TARGETS: 'true' }),
       ...(!targetKinds.includes('bus') && { ONCEHOOK_OMIT_BUS: 'true' }),
     },

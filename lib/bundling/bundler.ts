@@ -25,8 +25,9 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
   if (declarations.consumer) withUserCode.push('consume');
   if (declarations.sources.some((source) => source.reconcileEveryHours !== undefined)) withUserCode.push('reconcile');
   const withoutUserCode: FunctionName[] = ['dispatch', 'sweep', 'deliver'];
+  const omitTenants = !declarations.sources.some((source) => source.hasTenants);
   const [application, internal] = await Promise.all([
-    buildApplication(esbuild, job, withUserCode, declarations, mainFields),
+    buildApplication(esbuild, { ...job, omitTenants }, withUserCode, declarations, mainFields),
     buildFunctions(esbuild, { ...job, bundling: { minify: true, sourceMap: false } }, withoutUserCode),
   ]);
   const modules = job.target === 'host' ? undefined : installModules(pinned, job.target, dirname(entry));

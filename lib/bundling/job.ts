@@ -16,6 +16,8 @@ export interface BundleJob {
   readonly layers: readonly (string | null)[];
   /** Leaves event history's code out of the functions. */
   readonly omitHistory?: boolean | undefined;
+  /** Leaves the lookup of tenants out of the functions. The bundler sets it once it has read the sources. */
+  readonly omitTenants?: boolean;
   /** The kind of each target of `publish`, by name. A function contains only the clients of its own targets. */
   readonly targetKinds?: Readonly<Record<string, 'bus' | 'queue'>> | undefined;
   /**

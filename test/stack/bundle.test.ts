@@ -96,6 +96,13 @@ describe('the bundled functions', () => {
     expect(bundle('receive')).not.toContain('/v1/webhook_endpoints');
   });
 
+  it('include the lookup of tenants only if a source has findTenant', () => {
+    const { bundle } = bundleEntry(reconciling('provider: github(), findTenant: () => null'));
+
+    expect(bundle('receive')).toContain('unknown_tenant');
+    expect(bundle('work') + plain.bundle('receive')).not.toContain('unknown_tenant');
+  });
+
   it('are byte-identical wherever the app is located', () => {
     expect(plain.bundle('receive')).toBe(bundleEntry(SOURCES).bundle('receive'));
   });
