@@ -163,6 +163,7 @@ await finishTable();
 // Each of these benchmarks prints its own table.
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
 execFileSync(process.execPath, [join(import.meta.dirname, 'probes.ts')], { stdio: 'inherit' });
+execFileSync(process.execPath, ['--expose-gc', join(import.meta.dirname, 'tenant-names.ts')], { stdio: 'inherit' });
 const comparison = values.baseline === undefined ? [] : ['--baseline', values.baseline];
 execFileSync(process.execPath, [join(import.meta.dirname, 'flow/main.ts'), ...comparison], { stdio: 'inherit' });
 await import('./history/main.ts');
