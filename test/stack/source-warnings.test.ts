@@ -58,8 +58,8 @@ describe('a preset that cannot work', () => {
       false,
     );
 
-    expect(stack.node.metadata.map(({ type, data }) => `${type} ${data}`)).toEqual([
-      expect.stringMatching(/^aws:cdk:warning Source "broken": .*no idHeader/),
+    expect(stack.node.metadata.flatMap(({ type, data }) => (type === 'aws:cdk:warning' ? data : []))).toEqual([
+      expect.stringMatching(/^Source "broken": .*no idHeader/),
     ]);
   });
 });
