@@ -71,7 +71,7 @@ export async function noteUnfinished(
   return messages;
 }
 
-/** Ends an erasure that has left messages unfinished. Unless they can name a tenant, its commands name each event, because the tags are gone. */
+/** Ends an erasure that has left messages unfinished. The tags are gone, so its commands name the tenant or each event. */
 export function noteStillUnfinished(
   messages: readonly UnfinishedMessage[],
   { reason, inbox }: { readonly reason: string; readonly inbox?: true },

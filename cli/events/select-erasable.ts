@@ -8,6 +8,7 @@ import type { HistoryServices } from '../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../records/event-summary.ts';
 import { isOwnSource } from '../records/find-event.ts';
 import { findRepairs, keysOf, readRepairs, repairSourcesOf } from '../records/find-repairs.ts';
+import { refuseWithoutTenant } from '../records/refuse-without-tenant.ts';
 import { type EventFilter, MAX_PAGE_SIZE, searchHistory } from '../records/search-history.ts';
 import { findEvent } from '../records/show-event.ts';
 
@@ -24,7 +25,11 @@ export async function findNamed(services: HistoryServices, name: EventName): Pro
   const isOfOneEvent = new Set(repairs.map((repair) => originalSource(summaryOf(repair).source))).size === 1;
   if (isOfOneEvent) {
     const events = await Promise.all(sources.map((source) => findEvent(services, source, name.id)));
-    if (events.every((event) => event === undefined)) return repairs;
+    if (events.every((event) => event === undefined)) {
+      if ((name.source ?? name.tenant) === undefined)
+        await refuseWithoutTenant(services, undefined, name.id, repairs.map(summaryOf));
+      return repairs;
+    }
   }
   return [await requireNamedEvent(services, name)];
 }

@@ -1,5 +1,4 @@
 /** `events repair --stop` and `--resume`. `lambda/process/check-repair.ts` describes how the worker obeys the switch. */
-
 import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';

@@ -34,7 +34,7 @@ export async function refuseWithoutTenant(
   refuseTenantMatches([...others, ...ids.filter(isOfTenant)], isComplete);
   if (source !== undefined)
     throw new UserError(
-      `${source} has tenants, so add --tenant. No tenant's ${isComplete ? '' : 'recent '}history has the ID "${printable(id)}".`,
+      `${source} has tenants, so add --tenant. None of their ${isComplete ? '' : 'recent '}events was found with the ID "${printable(id)}".`,
     );
   if (!isComplete)
     throw new UserError(

@@ -1,6 +1,6 @@
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
 import { eventOfMessage, inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
-import { forTenant, splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { asOriginal } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
@@ -96,10 +96,11 @@ export async function requireEventOfAnySource(
   if (tenant === undefined && events.length > 0)
     await refuseWithoutTenant(services, undefined, eventId, events.map(summaryOf));
   if (events.length === 0) {
-    if (sourceNames.includes(withoutTenant(eventId)))
-      throw new UserError(`${printable(eventId)} is a source. Add the event's ID after it.`);
+    if (sourceNames.includes(eventId)) throw new UserError(`${eventId} is a source. Add the event's ID after it.`);
     const advice = pastedIdAdvice(eventId) ?? (await messageIdAdvice(services, eventId));
     if (advice !== undefined) throw notFound(advice);
+    // This search is bounded, unlike the next one.
+    if (tenant === undefined) await refuseWithoutTenant(services, undefined, eventId);
     const { ids, isComplete } = await findByIdPart(services, eventId, { tenant, fallsBackToInbox: true });
     if (tenant === undefined) refuseTenantMatches(ids, isComplete);
     if (!isComplete) throw notFound('The search was too large to finish. Pass its source and its full ID.');

@@ -47,19 +47,20 @@ describe('events erase --tenant', () => {
     expect(printed).toEqual(['repair:fix:ledger/acme 1001  erased', 'ledger/acme 1001  erased']);
   });
 
-  it('names what is unfinished before it asks, with commands that keep the tenant', async () => {
+  it('names what is unfinished before it asks, with commands that stop and delete only that', async () => {
     const h = await aTenantLedger();
     await h.postBoth(paid('1001'));
     h.release('down', { on: { paid: failing } });
     await h.postBoth(paid('1002'));
 
     const { notes } = await h.run(ERASE);
-    await h.runSuggested(notes.match(/First, stop them.*/g)?.join('\n') ?? '');
+    await h.runSuggested(notes.match(/(First, stop|Then delete) them.*/g)?.join('\n') ?? '');
+    const erased = await h.run(`${ERASE} --yes`);
     h.release('up');
     await h.pass(30);
 
     expect(notes).toMatch(/failed +ledger\/acme 1002\n[\s\S]*emitted +ledger\/acme#1001#1/);
-    expect(notes.match(/dlq discard.*--tenant acme /g)).toHaveLength(2);
+    expect([erased.code, erased.notes]).toEqual([0, expect.not.stringMatching(/Not (applied|consumed) yet/)]);
     expect(notes).not.toContain('acme2');
     expect(h.api.sent).toEqual(['ledger/acme2#1001#1', 'ledger/acme2#1002#1']);
   });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readBacklog } from '../../../cli/records/waiting.ts';
+import { newRecord } from '../../../lambda/core/history/history-record.ts';
 import { EVENTS } from '../../support/receiver.ts';
 import { aTenantLedger, book, failing, paid } from './a-tenant-ledger.ts';
 
@@ -98,6 +99,25 @@ describe('an event ID', () => {
     const h = await twins();
 
     expect(await h.json(`events show ${name}`)).toMatchObject([{ source: 'ledger', tenant: 'acme', eventId: '1001' }]);
+  });
+
+  it("does not erase the remaining repair of another source's event in place of a tenant's event", async () => {
+    const h = await aTenantLedger();
+    await h.payFor('acme', '1001');
+    await (await h.deployment.sequences()).addRepairSources(['repair:fix:shop'], h.clock.now());
+    await h.services.history?.save(
+      newRecord('repair:fix:shop#1001', { types: ['paid'], receivedAt: h.clock.now() }, 30),
+    );
+
+    const { code, notes } = await h.run('events erase 1001 --reason x --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('It matches: repair:fix:shop 1001, ledger/acme 1001.')]);
+  });
+
+  it('is not mistaken for a source because it starts with the name of one', async () => {
+    const h = await twins();
+
+    expect((await h.run('events show shop/1')).notes).toContain('"shop/1" was not found');
   });
 
   it('is refused with two different tenants', async () => {
