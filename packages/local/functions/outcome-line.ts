@@ -28,12 +28,14 @@ export function readOutcomeLine({ fields }: LogEntry): OutcomeLine | undefined {
   if (fields === undefined || typeof outcome !== 'string' || !MESSAGES.includes(fields['message'])) return undefined;
   const text = (name: string): string => String(fields[name] ?? '');
   const duration = fields[LOG_FIELDS.durationMs];
+  const name = text(LOG_FIELDS.tenantName);
+  const reasons = [LOG_FIELDS.reason, 'errorName', 'errorMessage'].map(text);
   return {
     outcome,
     source: forTenant(text(LOG_FIELDS.source), text(LOG_FIELDS.tenant) || undefined),
     type: text(LOG_FIELDS.eventType) || text('topic'),
     eventId: text(LOG_FIELDS.eventId) || text('messageId'),
-    reason: [LOG_FIELDS.reason, 'errorName', 'errorMessage'].map(text).filter(Boolean).join(': '),
+    reason: [...reasons, name && `the URL has the name ${name}`].filter(Boolean).join(': '),
     durationMs: typeof duration === 'number' ? duration : undefined,
   };
 }

@@ -26,6 +26,14 @@ describe('formatLogEntry', () => {
     expect(line).toBe('receive  processed    shop/7  1');
   });
 
+  it('shows the name that a rejected request used', () => {
+    const fields = { outcome: 'unauthenticated', source: 'shop', tenantName: 'acne', reason: 'unknown_tenant' };
+
+    expect(printed(JSON.stringify({ message: 'delivery rejected', ...fields }))).toBe(
+      'receive  unauthenticated  shop  unknown_tenant: the URL has the name acne',
+    );
+  });
+
   it('explains that an in-progress event is not a failure', () => {
     const line = printed('{"message":"event outcome","outcome":"in-progress","source":"s"}');
 
