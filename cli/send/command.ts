@@ -183,9 +183,11 @@ async function runSend(
  * Explains where to see the deduplication for a queued source. Such a source acknowledges every delivery, so the
  * responses do not reveal duplicates.
  */
-function queuedNote({ name }: SignableSource, eventId: string | undefined, { isLocal }: Target): string {
+function queuedNote({ name, findTenant }: SignableSource, eventId: string | undefined, { isLocal }: Target): string {
   const log = isLocal ? "the emulator's log" : "the work function's log";
-  const command = eventId === undefined ? '' : `, or run: ${suggest('inbox show', name, eventId)}`;
+  // The command would need the tenant's ID, which may differ from its name.
+  const command =
+    eventId === undefined || findTenant !== undefined ? '' : `, or run: ${suggest('inbox show', name, eventId)}`;
   return `${name} queues every delivery, and the worker drops the duplicates. See ${log}${isLocal ? command : ''}`;
 }
 

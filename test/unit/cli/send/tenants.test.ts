@@ -61,6 +61,12 @@ describe('oncehook send --tenant', () => {
     expect(noted.at(-1)).toContain(message);
   });
 
+  it("suggests no command for queued duplicates, because that would need the tenant's ID", async () => {
+    const { noted } = await send('shop/acme invoice.paid --times 2', { typed: SECRET }, aResponse(200, 'queued'));
+
+    expect(noted.at(-1)).toMatch(/See the emulator's log$/);
+  });
+
   it('names both causes of a 401', async () => {
     const { noted } = await send('shop/acme invoice.paid', { typed: SECRET }, aResponse(401, 'unauthenticated'));
 
