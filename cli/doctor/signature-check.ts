@@ -4,6 +4,7 @@ import { type EpochMs, epochMs, hours, toIso } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { DataPoint } from '../aws/metrics.ts';
 import { suggestInResult } from '../base/suggest.ts';
+import { hasTenants } from '../toolkit/deployed-sources.ts';
 import { type Finding, fail, ok, skip, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod } from './recent-period.ts';
 
@@ -28,7 +29,7 @@ export async function checkSignatures(
   const metrics = await deployment.metrics();
   const period = metricPeriod(deployment, now - hours(LOOKBACK_HOURS), now);
   const findings: Finding[] = [];
-  const withTenants = deployment.sourceNames.filter((name) => sources.get(name)?.findTenant !== undefined);
+  const withTenants = deployment.sourceNames.filter((name) => hasTenants(sources, name));
   const others = deployment.sourceNames.filter((name) => !withTenants.includes(name));
   for (const source of others) {
     const [wrong = [], verified = []] = await metrics.readSeries(QUERIES, source, period);
