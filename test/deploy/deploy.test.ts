@@ -154,6 +154,7 @@ describe('a project made by init', () => {
     const report = await app.succeed('npx oncehook doctor --deep --stack Webhooks');
 
     expect(report).toContain('deleted 5 synthetic events');
+    expect(report).toMatch(/^skip +secret of stores: not checked.*^ok +route of stores: /ms);
     expect(report).toMatch(/^ok +target orders: the bus .*\nok +target ledger: the queue /m);
   });
 

@@ -13,12 +13,12 @@ import { type deployedApp, POLLING } from './deployed-app.ts';
 const COUNTERS = ['paid', 'fixed', 'undone', 'mailed'] as const;
 type Counter = (typeof COUNTERS)[number];
 
-/** Adds the source and the consumer of `shop.ts` to a new project. */
+/** Adds the sources and the consumer of `shop.ts` to a new project. */
 export function addShop(project: string): void {
   const entry = join(project, 'lambda/webhooks.ts');
-  const imports = "import { shop } from './shop.ts';\nexport { consumer } from './shop.ts';\n";
+  const imports = "import { shop, stores } from './shop.ts';\nexport { consumer } from './shop.ts';\n";
   copyFileSync(join(import.meta.dirname, 'shop.ts'), join(project, 'lambda/shop.ts'));
-  writeFileSync(entry, imports + readFileSync(entry, 'utf8').replace('stripe: {', 'shop, $&'));
+  writeFileSync(entry, imports + readFileSync(entry, 'utf8').replace('stripe: {', 'shop, stores, $&'));
 }
 
 /** Operates the shop on the emulator. Deliveries and checks run in this process, which is cheaper than the CLI. */
@@ -47,17 +47,18 @@ export async function openShop(place: DeployTarget, app: ReturnType<typeof deplo
     return output + errors;
   }
 
-  async function deliver(type: string, id: string): Promise<void> {
+  /** Returns the status and the body of the response. */
+  async function post(url: string, secret: string, type: string, id: string): Promise<string> {
     const body = JSON.stringify({ id, type, livemode: false, data: { object: { customer: `cus_${id}` } } });
     const now = Math.floor(Date.now() / 1000);
-    const signature = createHmac('sha256', signingSecret).update(`${now}.${body}`).digest('hex');
-    const { host, port, pathname: path } = new URL(String(app.output('WebhookUrlShop')));
+    const signature = createHmac('sha256', secret).update(`${now}.${body}`).digest('hex');
+    const { host, port, pathname: path } = new URL(url);
     const headers = { host, 'content-type': 'application/json', 'stripe-signature': `t=${now},v1=${signature}` };
     const [response] = await once(
       request({ hostname: '127.0.0.1', port, path, method: 'POST', headers, agent }).end(body),
       'response',
     );
-    expect(await text(response)).toMatch(/"outcome":"(processed|queued)"/);
+    return `${response.statusCode} ${await text(response)}`;
   }
 
   async function readCount(counter: Counter, id: string): Promise<number> {
@@ -100,8 +101,20 @@ export async function openShop(place: DeployTarget, app: ReturnType<typeof deplo
     },
     /** Delivers one event for each ID, with the tag `cus_ID`. */
     async deliver(type: string, ...ids: readonly string[]): Promise<void> {
-      for (const id of ids) await deliver(type, id);
+      const url = String(app.output('WebhookUrlShop'));
+      for (const id of ids) expect(await post(url, signingSecret, type, id)).toMatch(/"outcome":"(processed|queued)"/);
     },
+    /** Adds a tenant of the source `stores`. */
+    addStore: (name: string, id: number, secret: string) =>
+      dynamoDb.send(
+        new PutItemCommand({
+          TableName,
+          Item: { accountId: { S: `store:${name}` }, id: { N: `${id}` }, secret: { S: secret } },
+        }),
+      ),
+    /** Posts `invoice.paid` to the URL of `stores`, followed by `rest`. */
+    postToStore: (rest: string, secret: string, id: string) =>
+      post(`${app.output('WebhookUrlStores')}${rest}`, secret, 'invoice.paid', id),
     /** Makes a handler wait this long after each attempt. */
     beginOutage: (counter: Counter, seconds = 3600) =>
       dynamoDb.send(

@@ -24,6 +24,23 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
     });
     beforeEach(({ skip }) => skip(!deployed().place.isEphemeral));
 
+    it("applies one event ID once for each tenant, and rejects another tenant's signature and an unknown name", async () => {
+      const { app } = deployed();
+      const [acme, zenith] = [`whsec_${'a'.repeat(32)}`, `whsec_${'z'.repeat(32)}`];
+      await shop.addStore('acme', 1, acme);
+      await shop.addStore('zenith', 2, zenith);
+      const send = `npx oncehook send stores invoice.paid --id t1 --times 2 --url ${app.output('WebhookUrlStores')}`;
+
+      expect(await app.succeed(`${send} --tenant acme --secret-stdin`, acme)).toContain('1 processed, 1 duplicate');
+      expect(await shop.postToStore('/zenith', zenith, 't1')).toMatch(/^200 .*"processed"/);
+      expect(await shop.postToStore('/zenith', acme, 't2')).toMatch(/^401 .*"unauthenticated"/);
+      expect(await shop.postToStore('/nobody', acme, 't2')).toMatch(/^401 .*"unauthenticated"/);
+      expect(await shop.postToStore('', acme, 't2')).toMatch(/^404 /);
+
+      await shop.expectStatus('processed', 'stores/1#t1', 'stores/2#t1');
+      await shop.expectCommits('paid', { '1:t1': 1, '2:t1': 1, '1:t2': 0, '2:t2': 0 });
+    });
+
     it('repairs each event once when the command is killed before and after a send, and repeated', async () => {
       await shop.deliver('order.paid', 'a1', 'a2', 'a3', 'a4');
       const { release } = JSON.parse(/^\{.*/m.exec(await shop.cli('events show shop a4 --json'))?.[0] ?? '');

@@ -1,5 +1,6 @@
-/** A source and a consumer that `operated-shop.ts` copies into a project. Each handler counts its commits for an order. */
+/** Two sources and a consumer that `operated-shop.ts` copies into a project. Each handler counts its commits for an order. */
 import {
+  type FindTenant,
   type Handler,
   hours,
   type MessageHandler,
@@ -42,6 +43,15 @@ export const shop = {
   on: { 'order.paid': counting('paid'), 'order.shipped': ship },
   repairs: { fix: { 'order.paid': counting('fixed') }, undo: { 'order.paid': counting('undone') } },
 };
+
+const findTenant: FindTenant = async (name, { get }) => {
+  const store = await get({ TableName: tables.accounts, Key: { accountId: `store:${name}` } });
+  return store && { id: store['id'], secrets: [store['secret']] };
+};
+
+const payStore: Handler = ({ tenant, id }, work) => count(work, `${tenant}:${id}`, 'paid');
+
+export const stores = { provider: stripe({ mode: 'test' }), findTenant, on: { 'invoice.paid': payStore } };
 
 const mail: MessageHandler<{ order: string }> = ({ payload }, work) => count(work, payload.order, 'mailed');
 
