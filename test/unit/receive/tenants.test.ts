@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DOCTOR_HEADER } from '../../../lambda/contract.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
+import { createLookUp } from '../../../lambda/entry/tenants.ts';
 import {
   asyncScheme,
   defineSources,
@@ -186,6 +187,16 @@ describe('a lookup that fails', () => {
 
     expect(receiver.rejections).toEqual([{ kind: 'key-unavailable', reason: `findTenant threw ${thrown}` }]);
     expect([lookups, receiver.stage.calls, receiver.queued()]).toEqual([['acme'], [], []]);
+  });
+
+  it('names the line that threw', async () => {
+    const { receiver } = await makeTenantReceiver();
+    const lookUp = createLookUp({ dynamodb: receiver.stage.client, mapStack: (stack) => stack });
+
+    expect(await lookUp(throwing, 'acme')).toEqual({
+      kind: 'unavailable',
+      reason: expect.stringMatching(/^findTenant threw TypeError ECONNREFUSED at .*tenants\.test\.ts:\d+:\d+$/),
+    });
   });
 
   it('gives 503 and aborts the signal after two seconds, if it never settles', async () => {
