@@ -12,6 +12,7 @@ import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-
 import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { isDiscardedCopy } from '../../lambda/core/inbox/message-verdict.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
@@ -295,7 +296,7 @@ export function toOutgoing(deadLetter: Readable, force: boolean): OutgoingMessag
       body: encodeEnvelope(asRedrive(envelope, force)),
       attributes: {},
       fifo: undefined,
-      tenant: fairGroupOf(envelope.source),
+      tenant: fairGroupOf(withoutTenant(envelope.source)),
     };
   }
   const { reason = 'receives' satisfies ParkReason, force: _, ...own } = message.attributes;

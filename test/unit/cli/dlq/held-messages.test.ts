@@ -255,3 +255,17 @@ describe('the discard of a parked message', () => {
     expect(notes).toMatch(/earlier release, so any copies that wait in the queue were not stopped/);
   });
 });
+
+it.each([
+  ['redrive', 'waiting'],
+  ['discard --reason test --yes', 'discarded'],
+])("%s --tenant acts on one tenant's held message, even if its ID is too long for another key", async (verb, state) => {
+  const receipt = await aReceipt();
+  const [own = '', other = ''] = ['acme', 'beta'].map((tenant) => `bazaar/${tenant}#${'e'.repeat(256)}#1`);
+  for (const id of [own, other]) await receipt.hold(id);
+
+  const { printed } = await receipt.dlq(`${verb} --tenant acme`);
+
+  expect(printed).toEqual([expect.stringContaining(own)]);
+  expect([await receipt.state(own), await receipt.state(other)]).toEqual([state, 'held']);
+});

@@ -86,14 +86,14 @@ it.each(['1001', 'bazaar/acme#1001', 'stripe#evt_1'])(
   },
 );
 
-it('a redrive uses a valid message group for the longest tenant ID', async () => {
-  const source = `repair:${'r'.repeat(30)}:bazaar/${'t'.repeat(100)}`;
+it("a redrive keeps the tenant, and uses the message group that the source's tenants share", async () => {
+  const source = `bazaar/${'t'.repeat(100)}`;
   park(source);
 
   await run('redrive --all');
 
   expect(sourcesIn(scene.queues.events.sent)).toEqual([source]);
-  expect(scene.queues.events.sent[0]?.tenant).toMatch(/^[!-~]{1,128}$/);
+  expect(scene.queues.events.sent[0]?.tenant).toBe('bazaar');
 });
 
 it.each([
