@@ -95,12 +95,15 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
    *
    * @param prefix Only rows whose keys start with it are read.
    */
-  async function* attention(status: AttentionStatus, prefix: string): AsyncIterable<readonly ListedRow[]> {
+  async function* attention(
+    status: AttentionStatus,
+    isWanted = (_key: string): boolean => true,
+  ): AsyncIterable<readonly ListedRow[]> {
     for (let shard = 0; shard < ATTENTION_SHARDS; shard += 1) {
       let from: WireItem | undefined;
       do {
         const { Items: keys = [], LastEvaluatedKey: next } = await queryAttention(status, shard, from);
-        const wanted = keys.flatMap(({ id }) => (id?.S?.startsWith(prefix) === true ? [id] : []));
+        const wanted = keys.flatMap(({ id }) => (id?.S !== undefined && isWanted(id.S) ? [id] : []));
         for (let n = 0; n < wanted.length; n += READS_AT_ONCE) {
           const items = await Promise.all(wanted.slice(n, n + READS_AT_ONCE).map((id) => get({ id }, false)));
           // The index lags behind the table, so the event may have finished since. A claimed row is kept, because it is

@@ -8,13 +8,14 @@
  */
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
+import { forTenant, tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
@@ -49,7 +50,7 @@ export function requireClearable({ row }: InboxRecord, now: number): void {
 /** The consequences of clearing a row, one sentence each, for the operator to read before confirming. */
 export function consequencesOf(record: InboxRecord, hasOrder = false): readonly string[] {
   const { row } = record;
-  if (row.source === ALSO_SOURCE) {
+  if (withoutTenant(row.source) === ALSO_SOURCE) {
     return [
       `This alsoOnce name was APPLIED as ${printable(row.appliedAs ?? '')}. The next event with this name will be applied too.`,
     ];
@@ -102,7 +103,7 @@ export const ORDERED_REPLAY =
   'Its rule has order: if its resource has a newer event, it will be superseded and write NOTHING. Do not undo its writes; replay the newest event.';
 
 function statusConsequence(
-  { source, eventId, status, attempts, appliedAs, discard }: InboxRow,
+  { key, source, eventId, status, attempts, appliedAs, discard }: InboxRow,
   processedAt: string | undefined,
   hasOrder: boolean,
 ): readonly string[] {
@@ -118,7 +119,7 @@ function statusConsequence(
           ]
         : [
             `The same change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +
-              `alsoOnce name: ${suggest('inbox clear --reason TEXT', ALSO_SOURCE, 'NAME')}`,
+              `alsoOnce name: ${suggest('inbox clear --reason TEXT', forTenant(source === OUTBOX_SOURCE ? ALSO_MESSAGE_SOURCE : ALSO_SOURCE, tenantOfKey(key)), 'NAME')}`,
           ];
     case 'parked':
       if (discard?.isCurrent === true) {
@@ -183,7 +184,8 @@ export function redeliveryAdvice(
   source: { readonly name: string; readonly provider: { readonly name: string } } | string,
   eventId: string,
 ): string {
-  if (source === ALSO_SOURCE) return 'clear the event that should be applied under this name, then have it resent';
+  if (typeof source === 'string' && withoutTenant(source) === ALSO_SOURCE)
+    return 'clear the event that should be applied under this name, then have it resent';
   if (typeof source === 'string') {
     const redrive = ifJson('oncehook dlq redrive --queue outbox', `\`${suggestRedrive({ source, eventId })}\``);
     return `redrive its message with ${redrive}, or dispatch it again`;

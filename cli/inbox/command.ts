@@ -1,14 +1,16 @@
 import { type Command, Option } from 'commander';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { residueOf } from '../base/pasted-text.ts';
 import { printableInResult } from '../base/printable.ts';
 import { createSeenValues } from '../base/seen-values.ts';
+import { matchesSource, splitSourceFilter, tenantFieldOf } from '../base/source-filter.ts';
 import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
 import { openEventServices } from '../records/event-services.ts';
 import { summaryOf } from '../records/event-summary.ts';
@@ -20,7 +22,7 @@ import { LIST_HEADER, listedAsJson, listedAsText, rowAsJson, rowAsText } from '.
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
-import { openTarget, type TargetOptions, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { openTarget, type TargetOptions, tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { clearEvent, consequencesOf, redeliveryAdvice, repairAdvice, requireClearable } from './clear.ts';
 import { findUnclaimedRepair } from './clear-repair.ts';
 
@@ -37,10 +39,11 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
   withEventArguments(withTargetOptions(inbox.command('show'), 'print one JSON object'), SOURCE)
     .summary('show the status of an event')
     .description('Show the status, attempts, result and last error of an event.')
+    .addOption(tenantOption(TENANT))
     .option('--yes', 'skip the confirmation before a table scan')
     .addHelpText('after', SHOW_HELP)
     .action(async (first: string, second: string | undefined, options: ScanOptions) =>
-      end(await show(eventNameOf(first, second), options, context)),
+      end(await show(eventNameOf(first, second, options.tenant), options, context)),
     );
 
   withTargetOptions(inbox.command('list'), 'print one JSON object per line')
@@ -52,6 +55,7 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
       ]),
     )
     .option('--source <source>', 'filter by source')
+    .addOption(tenantOption('filter by tenant'))
     .option('--contains <text>', 'filter by text in the ID, last error or handler result')
     .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LINES))
     .option('--all', 'include every status, using a table scan')
@@ -64,16 +68,19 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .description(
       'Clear an event so that its next delivery is applied. Runs no handler, and fails if the record changes before you confirm.',
     )
+    .addOption(tenantOption(TENANT))
     .requiredOption('--reason <text>', 'reason to store in the inbox record')
     .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', CLEAR_HELP)
     .action(async (first: string, second: string | undefined, options: ClearOptions) =>
-      end(await clear(eventNameOf(first, second), options, context)),
+      end(await clear(eventNameOf(first, second, options.tenant), options, context)),
     );
 }
 
 const SOURCE = 'source name, which can be omitted; "outbox:" for a consumed message; "also:" for a work.alsoOnce name';
+
+const TENANT = 'tenant that the event, message or name belongs to';
 
 const EXIT_CODES = `
 Exit codes:
@@ -131,6 +138,7 @@ async function show(name: EventName, options: ScanOptions, context: Context): Pr
 }
 
 interface ScanOptions extends TargetOptions {
+  readonly tenant?: string;
   readonly yes?: true;
 }
 
@@ -170,14 +178,15 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const residue = residueOf(options.contains ?? '');
   if (residue !== undefined) terminal.note(`note: --contains has ${residue}, which must match too.`);
-  const { status, source, contains, limit = MAX_LINES } = options;
+  const { status, contains, limit = MAX_LINES } = options;
+  const { source, tenant } = splitSourceFilter(options);
   const deployment = await openTarget(options, context);
-  if (!isOwnSource(source ?? '')) requireSourceName(deployment, source);
+  if (!isOwnSource(source ?? '')) requireSourceName(deployment, options.source);
   const inbox = await deployment.inbox();
   const all = options.all === true;
-  const prefix = source === undefined ? '' : inboxKey(source, '');
-  const seen = createSeenValues(all ? 'event' : 'failed or parked event', { source, status, text: contains });
-  const pages = listInbox(inbox, { status, prefix, contains, all, seen });
+  const hasKey = (key: string): boolean => matchesSource(key, { source, tenant });
+  const seen = createSeenValues(all ? 'event' : 'failed or parked event', { source, tenant, status, text: contains });
+  const pages = listInbox(inbox, { status, hasKey, contains, all, seen });
   if (all) await agreeToScan(deployment, options, context);
 
   let listed = 0;
@@ -190,7 +199,7 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
     }
   }
   if (listed === 0) {
-    if (!all && seen.isEmpty() && (source ?? status) !== undefined) await sampleInbox(inbox, seen);
+    if (!all && seen.isEmpty() && (source ?? tenant ?? status) !== undefined) await sampleInbox(inbox, seen);
     seen.explain(terminal);
   }
   terminal.note(listed === 0 ? 'No matching events.' : `${listed} ${listed === 1 ? 'event' : 'events'}`);
@@ -220,7 +229,9 @@ async function clear(named: EventName, options: ClearOptions, context: Context):
   if (!isOwnSource(sourceName)) requireSourceName(deployment, sourceName);
   // The provider only selects the redelivery advice, so a guess is safe. Sources are usually named after their
   // provider.
-  const provider = (await deployedSources(deployment))?.get(sourceName)?.provider ?? { name: sourceName };
+  const provider = (await deployedSources(deployment))?.get(withoutTenant(sourceName))?.provider ?? {
+    name: withoutTenant(sourceName),
+  };
   const source = isOwnSource(sourceName) ? sourceName : { name: sourceName, provider };
   requireClearable(record, clock.now());
 
@@ -236,14 +247,24 @@ async function clear(named: EventName, options: ClearOptions, context: Context):
 }
 
 function reportClear(
-  { source, eventId }: Pick<InboxRow, 'source' | 'eventId'>,
+  { key, source, eventId }: Pick<InboxRow, 'key' | 'source' | 'eventId'>,
   entry: HistoryEntry,
   advice: string,
   { json }: ClearOptions,
   { terminal }: Context,
 ): ExitCode {
   const redeliver = printableInResult(advice);
-  if (json === true) terminal.print(JSON.stringify({ kind: 'cleared', source, eventId, ...entry, redeliver }));
+  if (json === true)
+    terminal.print(
+      JSON.stringify({
+        kind: 'cleared',
+        source: withoutTenant(source),
+        ...tenantFieldOf(key),
+        eventId,
+        ...entry,
+        redeliver,
+      }),
+    );
   else {
     terminal.print(`Cleared ${nameOf({ source, eventId })}${entry.was === 'cleared' ? '' : ` (was ${entry.was})`}.`);
     terminal.print(`To redeliver it: ${redeliver}`);

@@ -11,7 +11,7 @@ import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
-import { deployedSources, hasTenants } from '../toolkit/deployed-sources.ts';
+import { deployedSources, hasTenants, mayLackTenant } from '../toolkit/deployed-sources.ts';
 import { listInbox } from './list-rows.ts';
 
 /**
@@ -58,6 +58,10 @@ export async function findEvent(
     const finished = await findOne(inbox, source, eventId, true);
     if (finished !== undefined) return finished;
   }
+  if (source.startsWith(ALSO_SOURCE) && (await mayLackTenant(deployment, source)))
+    throw new UserError(
+      `No name was found in ${source} without a tenant. ${advice ?? "For a tenant's name, add --tenant."}`,
+    );
   throw new UserError(
     `Event not found in the inbox of ${source}. ${advice ?? 'It was not received, was ignored, is still queued or has expired. IDs are case-sensitive.'}`,
   );
@@ -78,7 +82,12 @@ async function findOne(
 ): Promise<InboxRecord | undefined> {
   const prefix = inboxKey(source, '');
   const keys: string[] = [];
-  for await (const page of listInbox(inbox, { prefix, all, status: undefined, contains: undefined })) {
+  for await (const page of listInbox(inbox, {
+    hasKey: (key) => key.startsWith(prefix),
+    all,
+    status: undefined,
+    contains: undefined,
+  })) {
     keys.push(
       ...page
         // A type can be part of an ID, but it does not identify an event.

@@ -89,7 +89,7 @@ async function* parkedCandidates(services: EventServices): AsyncIterable<EventSu
   }
   // The inbox also lists the events that were parked before history was enabled, and those of sources that opt out of
   // history.
-  for await (const page of inbox.attention('parked', '')) {
+  for await (const page of inbox.attention('parked')) {
     const rows = eventRows(page);
     const records = await history?.readMany(rows.map(({ row }) => row.key));
     yield* rows.map((row) => summaryOf({ record: records?.get(row.row.key), inbox: row }));

@@ -1,23 +1,26 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 import type { SeenValues } from '../base/seen-values.ts';
 import { splitKey } from './event-summary.ts';
 
+type SeenRows = SeenValues<'source' | 'tenant' | 'status'>;
+
 /** Filters for a listing. */
 export interface InboxFilter {
   /** If absent, lists failed and parked rows, or every status with `all`. */
   readonly status: InboxStatus | undefined;
-  /** A key prefix, such as `<source>#`. */
-  readonly prefix: string;
+  /** Selects rows by their keys, which the index has without a read of the row. */
+  readonly hasKey: (key: string) => boolean;
   /** Text to find in the event ID, the handler's result or the last error. If absent, every row matches. */
   readonly contains: string | undefined;
   /** Scans the whole table instead of querying the attention index. */
   readonly all: boolean;
   /** Notes the values of each row that is read, whether or not it matches. */
-  readonly seen?: SeenValues<'source' | 'status'>;
+  readonly seen?: SeenRows;
 }
 
 const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
@@ -29,14 +32,14 @@ const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
  */
 export function listInbox(
   inbox: OperatorInbox,
-  { status, prefix, contains, all, seen }: InboxFilter,
+  { status, hasKey, contains, all, seen }: InboxFilter,
 ): AsyncIterable<readonly ListedRow[]> {
   const isWanted = (row: ListedRow): boolean => {
-    if (row.kind === 'unreadable') return row.key.startsWith(prefix) && row.key.includes(contains ?? '');
+    if (row.kind === 'unreadable') return hasKey(row.key) && row.key.includes(contains ?? '');
     const { key, source, status: has } = row.record.row;
-    seen?.add({ source, status: has });
+    seen?.add({ source: withoutTenant(source), tenant: tenantOfKey(key), status: has });
     return (
-      key.startsWith(prefix) &&
+      hasKey(key) &&
       (status === undefined || has === status) &&
       (contains === undefined || textsOf(row.record).some((text) => text.includes(contains)))
     );
@@ -47,16 +50,16 @@ export function listInbox(
     throw new UserError(`Only failed and parked events are indexed. Add --all to scan the table for ${status} events.`);
   }
   return filtered(
-    statuses.map((each) => inbox.attention(each, prefix)),
+    statuses.map((each) => inbox.attention(each, hasKey)),
     isWanted,
   );
 }
 
 /** Notes the values of some failed and parked rows, with one request for each shard of the index and no read of a row. */
-export async function sampleInbox(inbox: OperatorInbox, seen: SeenValues<'source' | 'status'>): Promise<void> {
+export async function sampleInbox(inbox: OperatorInbox, seen: SeenRows): Promise<void> {
   for (const status of ATTENTION) {
     const { keys } = await inbox.firstAttentionKeys(status, MAX_KEYS_AT_ONCE);
-    for (const key of keys) seen.add({ source: splitKey(key).source, status });
+    for (const key of keys) seen.add({ source: withoutTenant(splitKey(key).source), tenant: tenantOfKey(key), status });
   }
 }
 

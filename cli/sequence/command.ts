@@ -2,10 +2,12 @@ import type { Command } from 'commander';
 import { sequenceKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
 import { checksOrderAtCommit, hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
+import { forTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { printable } from '../base/printable.ts';
+import { splitSourceFilter, tenantFieldOf } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
 import { openEventServices } from '../records/event-services.ts';
@@ -16,8 +18,13 @@ import { describeSupersession, earlierRequestNotes, supersessionsOf } from '../r
 import type { AuditOptions } from '../toolkit/audit-options.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
+import { mayLackTenant } from '../toolkit/deployed-sources.ts';
+import { openTarget, type TargetOptions, tenantOption, withTargetOptions } from '../toolkit/options.ts';
 import { planReset, requireNoLock, resetSequence } from './reset.ts';
+
+interface OfTenant {
+  readonly tenant?: string;
+}
 
 export function addSequenceCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const sequence = program
@@ -31,20 +38,22 @@ export function addSequenceCommand(program: Command, context: Context, end: (cod
     .description('Show the sequence that DynamoDB holds for a resource, and who has reset it in either store.')
     .argument('<source>', 'source name, "scope:NAME" for a scope, or "also:" for the default scope')
     .argument('<resource>', 'the value of order.resource')
+    .addOption(tenantOption('tenant that the sequence belongs to'))
     .addHelpText('after', `${EXIT_CODES}\n\nExamples:\n${SHOW_EXAMPLE}`)
-    .action(async (source: string, resource: string, options: TargetOptions) =>
+    .action(async (source: string, resource: string, options: TargetOptions & OfTenant) =>
       end(await show(source, resource, options, context)),
     );
 
   withEventArguments(withTargetOptions(sequence.command('reset'), 'print one JSON object per line'))
     .summary('move a sequence back to a superseded event')
     .description("Move the sequences that superseded an event back to that event's number. Runs no handler.")
+    .addOption(tenantOption('tenant that the event belongs to'))
     .requiredOption('--reason <text>', 'reason to store with the sequence')
     .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', `${EXIT_CODES}\n\nExamples:\n${RESET_EXAMPLE}`)
-    .action(async (first: string, second: string | undefined, options: AuditOptions) =>
-      end(await reset(eventNameOf(first, second), options, context)),
+    .action(async (first: string, second: string | undefined, options: AuditOptions & OfTenant) =>
+      end(await reset(eventNameOf(first, second, options.tenant), options, context)),
     );
 }
 
@@ -58,24 +67,35 @@ Exit codes:
 
 const IN_SQL = 'SQL handlers keep their current position in the oncehook_sequences table.';
 
-async function show(source: string, resource: string, options: TargetOptions, context: Context): Promise<ExitCode> {
+async function show(
+  given: string,
+  resource: string,
+  options: TargetOptions & OfTenant,
+  context: Context,
+): Promise<ExitCode> {
+  const { source: plain = given, tenant } = splitSourceFilter({ source: given, tenant: options.tenant });
+  const source = forTenant(plain, tenant);
   const { print, note } = context.terminal;
   requireNoLock(source);
   const deployment = await openTarget(options, context);
   if (!/^(scope|also):/.test(source)) requireSourceName(deployment, source);
   const key = sequenceKey(source, resource);
   const row = await (await deployment.sequences()).read(key);
-  if (row === undefined) throw new UserError(`DynamoDB has no sequence ${printable(key)}. ${IN_SQL}`);
+  const hint = (await mayLackTenant(deployment, source))
+    ? ['Each tenant has its own sequence. To see one, add --tenant.']
+    : [];
+  if (row === undefined)
+    throw new UserError([`DynamoDB has no sequence ${printable(key)}.`, ...hint, IN_SQL].join(' '));
   const { sequence, resets = [] } = row;
   const holder = holderKeyOf(key, row);
-  if (options.json === true) print(asJsonLine({ key, sequence, holder, resets }));
+  if (options.json === true) print(asJsonLine({ key, ...tenantFieldOf(key), sequence, holder, resets }));
   else {
     print(printable(`${key} is at ${sequence} in DynamoDB, set by ${holder.replace('#', ' ')}`));
     for (const { at, by, reason, from, to } of resets) {
       print(printable(`  reset from ${from.sequence} to ${to.sequence} at ${at} by ${by}: ${reason}`));
     }
   }
-  note(IN_SQL);
+  for (const line of [...hint, IN_SQL]) note(line);
   return EXIT.done;
 }
 
@@ -101,7 +121,14 @@ async function reset(named: EventName, options: AuditOptions, context: Context):
   const audit = { at: toIso(clock.now()), ...decision };
   for (const each of planned) {
     await resetSequence(sequences, each, audit);
-    const result = { kind: 'reset', key: each.key, from: each.last.sequence, to: each.sequence, ...audit };
+    const result = {
+      kind: 'reset',
+      key: each.key,
+      ...tenantFieldOf(each.key),
+      from: each.last.sequence,
+      to: each.sequence,
+      ...audit,
+    };
     terminal.print(
       options.json === true
         ? asJsonLine(result)

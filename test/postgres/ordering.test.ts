@@ -3,6 +3,7 @@ import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
 import { createOperatorSequences } from '../../cli/aws/operator-sequences.ts';
 import { supersessionsOf } from '../../cli/records/sequence-report.ts';
 import { planReset, resetSequence } from '../../cli/sequence/reset.ts';
+import { forTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { defineSources, type OrderRule, standardWebhooks, stripe } from '../../lambda/oncehook.ts';
 import { TABLES } from '../support/config.ts';
@@ -29,12 +30,14 @@ function deploy(f: StoreFixture, { twins, isStripe, ...options }: Program = {}) 
   });
   const source = { provider: isStripe === true ? stripe() : standardWebhooks(), on: { changed: { handle, order } } };
   const sources = defineSources({ a: source, b: source, c: source });
-  return async (ids: string, type = 'changed'): Promise<string> => {
+  return async (ids: string, type = 'changed', tenant?: string): Promise<string> => {
     const outcomes: string[] = [];
     for (const id of ids.split(' ')) {
       const rule = { orderPeers: sources.get(id.charAt(0))?.rules.get('changed')?.orderPeers, handle, order };
       const sequence = Number.parseInt(id.slice(1), 10);
-      outcomes.push((await f.send(rule, { id, source: id.charAt(0), sequence, event: { types: [type] } })).kind);
+      outcomes.push(
+        (await f.send(rule, { id, source: forTenant(id.charAt(0), tenant), sequence, event: { types: [type] } })).kind,
+      );
     }
     return outcomes.join(' ');
   };
@@ -151,6 +154,16 @@ describeStores({
     await f.clear('a#a6');
 
     expect(await send('a6 a7 b9 a8')).toBe('processed processed processed superseded');
+  },
+
+  async 'resets the sequences of one tenant only'(f) {
+    const send = deploy(f, { twins: false, scope: 'billing' });
+    for (const tenant of ['acme', 'beta']) await send('a50 a6', 'changed', tenant);
+
+    await reset(f, 'a/acme#a6');
+
+    expect(await send('a7', 'changed', 'beta')).toBe('superseded');
+    expect(await send('a7', 'changed', 'acme')).toBe('processed');
   },
 
   async 'applies a second reset that follows an unused one'(f) {

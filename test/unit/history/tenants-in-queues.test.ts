@@ -25,6 +25,7 @@ async function twoTenants() {
         failing: () => Promise.reject(new Error('the ledger is closed')),
         updated: ordered(),
         scoped: ordered('orders'),
+        named: { ...ordered(), handle: async ({ id }, work) => void work.alsoOnce(id) },
       },
     },
   });
@@ -81,5 +82,100 @@ describe('dlq', () => {
     expect((await h.run('dlq redrive --tenant nobody')).notes).not.toContain('events retry');
     for (const id of ['1001 --tenant acme', 'mall/acme#1001'])
       expect((await h.run(`dlq show ${id}`)).notes).toContain('events retry mall/acme 1001 ');
+  });
+});
+
+describe('inbox', () => {
+  it.each([
+    ['--source mall', ['mall acme', 'mall acme2']],
+    ['--source mall/acme', ['mall acme']],
+    ['--tenant acme2', ['mall acme2']],
+    ['--all --yes --tenant acme --status processed', ['also: acme', 'mall acme']],
+    ['--all --yes --source also: --tenant acme', ['also: acme']],
+  ])('list %s selects by key', async (filter, expected) => {
+    const h = await twoTenants();
+    await h.both('1001', 'broken');
+    await h.both('1002', 'paid');
+
+    const rows = await h.json(`inbox list ${filter}`);
+
+    expect(rows.map(({ source, tenant }) => `${source} ${tenant}`).sort()).toEqual(expected);
+  });
+
+  it('list names the tenants if --tenant matches none', async () => {
+    const h = await twoTenants();
+    await h.both('1001', 'broken');
+
+    expect((await h.run('inbox list --tenant Acme')).notes).toContain('tenant: acme (1), acme2 (1)');
+  });
+
+  it.each([
+    ['mall 1001 --tenant acme', 'mall'],
+    ['mall/acme 1001', 'mall'],
+    ['1001 --tenant acme', 'mall'],
+    ['also: o7 --tenant acme', 'also:'],
+  ])("clear %s leaves the other tenant's equal row", async (name, source) => {
+    const h = await twoTenants();
+    await h.both('1001', 'paid');
+    const before = await h.others();
+
+    const [cleared] = await h.json(`inbox clear ${name} --reason test --yes`);
+
+    expect(cleared).toMatchObject({ kind: 'cleared', source, tenant: 'acme' });
+    expect(cleared.redeliver).not.toContain('--queue outbox');
+    expect(await h.json(`inbox show ${name}`)).toMatchObject([{ status: 'cleared' }]);
+    expect([before.length, await h.others()]).toEqual([2, before]);
+  });
+
+  it.each(['mall 1001', '1001', 'also: o7'])('clear %s asks for the tenant', async (name) => {
+    const h = await twoTenants();
+    await h.both('1001', 'paid');
+
+    const result = await h.run(`inbox clear ${name} --reason test --yes`);
+
+    expect(result).toMatchObject({ code: 1, notes: expect.stringContaining('add --tenant') });
+  });
+
+  it("clear suggests the tenant's own alsoOnce name for an event that it superseded", async () => {
+    const h = await twoTenants();
+    for (const id of ['1001', '1002']) await h.both(id, 'paid');
+
+    expect((await h.run('inbox clear mall/acme 1002 --reason test')).notes).toContain('inbox clear also:/acme NAME');
+    expect((await h.run('inbox clear also:/acme o7 --reason test')).notes).toContain('This alsoOnce name was APPLIED');
+  });
+});
+
+describe.each([
+  ['updated', 'mall', 'mall'],
+  ['scoped', 'scope:orders', 'mall'],
+  ['named', 'also:', 'also:'],
+])('the sequence of the rule %s', (type, prefix, holder) => {
+  async function frozen() {
+    const h = await twoTenants();
+    for (const version of [50, 6]) await h.both(`e${version}`, type, { version });
+    return h;
+  }
+
+  it('is reset for one tenant only', async () => {
+    const h = await frozen();
+
+    const { printed, notes } = await h.run('sequence reset e6 --tenant acme --reason test --yes --json');
+
+    expect(JSON.parse(printed.at(-1) ?? '')).toMatchObject({ key: `${prefix}/acme#o7`, tenant: 'acme' });
+    expect(notes).toContain('events replay mall/acme e6');
+    expect(await h.json(`sequence show ${prefix} o7 --tenant acme`)).toMatchObject([{ tenant: 'acme', sequence: '6' }]);
+    expect(await h.json(`sequence show ${prefix}/acme2 o7`)).toMatchObject([
+      { sequence: '50', holder: `${holder}/acme2#e50`, resets: [] },
+    ]);
+  });
+
+  it('is neither shown nor reset without a tenant', async () => {
+    const h = await frozen();
+
+    for (const command of [`show ${prefix} o7`, 'reset mall e6 --reason test --yes'])
+      expect(await h.run(`sequence ${command}`)).toMatchObject({
+        code: 1,
+        notes: expect.stringContaining('add --tenant'),
+      });
   });
 });
