@@ -17,7 +17,12 @@ export interface Session {
   readonly canWrite: boolean;
   readonly operator: string;
   readonly refreshMs: number;
-  readonly sources: readonly { readonly name: string; readonly url: string; readonly showSecret: string }[];
+  readonly sources: readonly {
+    readonly name: string;
+    readonly url: string;
+    readonly showSecret: string;
+    readonly hasTenants?: true;
+  }[];
   readonly statuses: readonly string[];
   /** Commands that hints suggest: the backfill, and the list of each dead-letter queue. They name this console's stack. */
   readonly commands: Readonly<Record<'backfill' | 'events' | MessageQueue, string>>;
@@ -169,6 +174,8 @@ export interface EventRow extends EventKey {
 export interface EventPage {
   readonly events: readonly EventRow[];
   readonly cursor: string | undefined;
+  /** Set if the search for an ID among the tenants stopped early, so that more of them may have it. */
+  readonly mayMissTenants?: true;
 }
 
 /** The result of one request to a route, without its body. */

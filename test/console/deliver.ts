@@ -16,13 +16,25 @@ export async function deliver(
   const created = STARTED_AT - ageDays * 86_400;
   const object = { customer, amount_paid: 4900, currency: 'eur', ...fields };
   const payload = stringifyJson({ id, object: 'event', type, created, data: { object } });
-  const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret: aws.secrets['stripe']?.[0] ?? '' });
-  const response = await fetch(aws.webhookUrl('stripe'), {
+  await post(aws.webhookUrl('stripe'), aws.secrets['stripe']?.[0] ?? '', payload);
+  return payload;
+}
+
+/** Sends a signed Stripe event to a tenant of the source `shop`. */
+export const deliverToTenant = (aws: LocalAws, name: string, id: string, type: string): Promise<void> =>
+  post(
+    `${aws.webhookUrl('shop')}/${name}`,
+    'whsec_0123456789abcdef',
+    stringifyJson({ id, object: 'event', type, created: STARTED_AT, data: { object: { customer: 'cus_shared' } } }),
+  );
+
+async function post(url: string, secret: string, payload: string): Promise<void> {
+  const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret });
+  const response = await fetch(url, {
     method: 'POST',
     body: payload,
     headers: { 'stripe-signature': signature },
   });
   const text = await response.text();
-  if (!response.ok) throw new Error(`${id} got ${response.status}: ${text}`);
-  return payload;
+  if (!response.ok) throw new Error(`${url} responded with ${response.status}: ${text}`);
 }

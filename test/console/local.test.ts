@@ -8,7 +8,7 @@ import { epochMs } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { audit, click, expectText, launchBrowser, openPage, search } from './browser.ts';
-import { deliver } from './deliver.ts';
+import { deliver, deliverToTenant } from './deliver.ts';
 
 let aws: LocalAws;
 let browser: Browser;
@@ -429,6 +429,35 @@ it("sends a sample to a tenant's name with its secret, and links to the event by
 
   await expectMain(page).toMatch(/processed evt_tenant 200 .* duplicate evt_tenant 200/);
   expect(await page.locator('.primary-cell a').first().getAttribute('href')).toContain('source=shop%2F7');
+});
+
+it("tells two tenants' events with one ID apart, and discards only one of them", async () => {
+  const long = 'w'.repeat(100);
+  for (const name of ['beta', long]) await deliverToTenant(aws, name, 'evt_same', 'invoice.voided');
+  const page = await open('parked');
+  const tenants = expectText(page.locator('td .tenant'));
+
+  await tenants.toBe(`Tenant ${long} Tenant beta`);
+  await click(page.getByRole('article').filter({ hasText: 'no such shop' }), 'Discard');
+  await expectText(page.getByRole('dialog')).toContain('This covers 2 tenants');
+  await audit(page, 'tenants-parked');
+  await page.keyboard.press('Escape');
+
+  await search(page, 'evt_same');
+  await expectMain(page).toMatch(/Results for.*Tenant beta/);
+  await page.getByLabel('Tenant', { exact: true }).fill(long);
+  await page.keyboard.press('Enter');
+  await tenants.toBe(`Tenant ${long}`);
+  await audit(page, 'tenants-events');
+
+  await click(page, 'evt_same');
+  await expectMain(page).toContain(`Source shop Tenant ${long}`);
+  await click(page, 'Discard');
+  await page.getByLabel('Reason').fill('test');
+  await click(page, 'Discard 1 event');
+  await click(page, 'Close');
+  await click(page, 'Parked');
+  await tenants.toBe('Tenant beta');
 });
 
 it('remembers the chosen theme', async () => {

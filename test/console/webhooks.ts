@@ -50,8 +50,8 @@ export const sources = defineSources({
   github: { provider: github(), on: { push: countCommits } },
   shop: {
     provider: stripe(),
-    findTenant: async (name) => (name === 'acme' ? { id: 7, secrets: ['whsec_0123456789abcdef'] } : undefined),
-    on: { 'invoice.paid': async () => {} },
+    findTenant: async (name) => ({ id: name === 'acme' ? 7 : name, secrets: ['whsec_0123456789abcdef'] }),
+    on: { 'invoice.paid': async () => {}, 'invoice.voided': () => Promise.reject(new Permanent('no such shop')) },
   },
 });
 

@@ -30,6 +30,7 @@ import { listParked } from '../../records/list-events.ts';
 import { MESSAGE_STATUSES } from '../../records/messages.ts';
 import { findEvent, readPayload, readResponseBodies } from '../../records/show-event.ts';
 import { readBacklog } from '../../records/waiting.ts';
+import { deployedSources, hasTenants } from '../../toolkit/deployed-sources.ts';
 import { isSparse, searchEvents } from '../search-events.ts';
 import { readTraffic } from '../traffic.ts';
 import { controlRoutes } from './control-routes.ts';
@@ -104,6 +105,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
     const { deployment } = await connect();
     const { isLocal, sourceNames, webhooksUrl, hasDeliveries } = deployment;
     const { history } = await openEventServices(deployment, clock);
+    const definitions = await deployedSources(deployment);
     return c.json<Session>({
       name,
       isLocal,
@@ -118,6 +120,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
         name: source,
         url: `${webhooksUrl}/${source}`,
         showSecret: suggest('secret show', source),
+        ...(hasTenants(definitions, source) && { hasTenants: true }),
       })),
       statuses: EVENT_STATUSES,
       commands: {

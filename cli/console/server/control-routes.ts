@@ -91,9 +91,10 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
 }
 
 /** The options with which a command selects the same waiting events. */
-function asOptions({ source, type, tag, from, to }: EventFilter): string {
+function asOptions({ source, tenant, type, tag, from, to }: EventFilter): string {
   const values = {
     source,
+    tenant,
     type,
     tag,
     from: from === undefined ? undefined : toIso(from),

@@ -1,6 +1,8 @@
 import { HTTPException } from 'hono/http-exception';
 import * as v from 'valibot';
+import { isTenantName } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { oneLine } from '../../../lambda/core/user-error.ts';
+import { TENANT_ID } from '../../base/known-source.ts';
 import { MAX_SAMPLE_DELIVERIES, PERIODS, type Period } from '../../base/views.ts';
 import { EVENT_STATUSES } from '../../records/event-summary.ts';
 import { MESSAGE_STATUSES } from '../../records/messages.ts';
@@ -47,6 +49,7 @@ export const SEARCH = v.pipe(
     {
       q: v.exactOptional(text),
       source: v.exactOptional(filter(parseName)),
+      tenant: v.exactOptional(v.pipe(filter(parseName), v.check(isTenantName, `use ${TENANT_ID}`))),
       type: v.exactOptional(filter(parseType)),
       tag: v.exactOptional(text),
       release: v.exactOptional(filter(parseName)),

@@ -1,5 +1,6 @@
 /** The `dlq`, `inbox` and `sequence` commands and the console, on events that two tenants have really delivered. */
 import { describe, expect, it } from 'vitest';
+import { createApp } from '../../../cli/console/server/app.ts';
 import { defineSources, type Handler, hmac, type OrderRule, Permanent } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../receive/a-receiver.ts';
 import { aHistory } from './a-history.ts';
@@ -177,5 +178,59 @@ describe.each([
         code: 1,
         notes: expect.stringContaining('add --tenant'),
       });
+  });
+});
+
+describe('the console', () => {
+  async function aConsole(type: string) {
+    const h = await twoTenants();
+    await h.both('1001', type);
+    const connect = async () => ({ deployment: h.deployment, monitoring: undefined as never });
+    const app = createApp(
+      { name: '', connect, canWrite: true, operator: '', clock: h.clock, emulator: undefined },
+      't',
+    );
+    const request = (path: string) => app.request(`/t/api/${path}`, { headers: { host: 'localhost' } });
+    const get = async (path: string) => Object(await (await request(path)).json());
+    const keysOf = async (path: string) => (await get(path)).events.map(({ key }: { key: string }) => key).sort();
+    return { ...h, request, get, keysOf };
+  }
+
+  it.each([
+    ['source=mall', ['mall/acme#1001', 'mall/acme2#1001']],
+    ['tenant=acme', ['mall/acme#1001']],
+    ['q=1001&tenant=acme', ['mall/acme#1001']],
+    ['q=1001&source=mall/acme2', ['mall/acme2#1001']],
+    ['q=vip&tenant=acme', ['mall/acme#1001']],
+  ])('lists events by %s', async (query, keys) => {
+    expect(await (await aConsole('paid')).keysOf(`events?${query}`)).toEqual(keys);
+  });
+
+  it("finds every tenant's event with an ID, even if a source without tenants has it too", async () => {
+    const { deliver, keysOf } = await aConsole('paid');
+    await deliver('1001');
+
+    expect(await keysOf('events?q=1001')).toEqual(['mall/acme#1001', 'mall/acme2#1001', 'shop#1001']);
+  });
+
+  it('says so if more tenants have an ID than it can list', async () => {
+    const { get, sendSigned } = await aConsole('paid');
+    for (let n = 0; n < 50; n += 1)
+      await sendSigned(`mall/t${n}`, { body: '{"id":"1001","type":"broken"}', secret: SECRET });
+
+    expect(await get('events?q=1001')).toMatchObject({ mayMissTenants: true });
+  });
+
+  it('keeps the tenant in its selection of waiting events, and in the commands for them', async () => {
+    const { get } = await aConsole('failing');
+
+    expect(await get('waiting-events?status=failed&tenant=acme')).toMatchObject({
+      events: [{ key: 'mall/acme#1001' }],
+      commands: { retry: 'npx oncehook events retry --tenant acme' },
+    });
+  });
+
+  it.each(['tenant=a/b', 'tenant=acme&source=mall/acme2'])('rejects the filter %s', async (query) => {
+    expect((await (await aConsole('paid')).request(`events?${query}`)).ok).toBe(false);
   });
 });

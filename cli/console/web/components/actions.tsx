@@ -4,6 +4,7 @@ import type { ActionResult, EventRow, MessageQueue, Session } from '../../../bas
 import { NOUNS } from '../explanations.ts';
 import { plural, visible } from '../format.ts';
 import { messageOf, post } from '../request.ts';
+import { TenantCounts } from './tenant-counts.tsx';
 
 /**
  * An operator action that awaits confirmation. Its list of events is fixed when the dialog opens, so a live update
@@ -182,6 +183,7 @@ export function ActionDialog({
           .map(({ key, source, eventId }) => `${visible(queue === undefined ? `${source} ${eventId}` : key)}\n`)}
         {events.length > PREVIEW && `and ${events.length - PREVIEW} more`}
       </pre>
+      <TenantCounts keys={events.map(({ key }) => key)} />
       {isRecorded && (
         <label>
           Reason

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { withoutTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import type { EventMessage, EventRow } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
 import { shownMessage, shownType } from '../../../records/shown-text.ts';
@@ -6,7 +7,7 @@ import { newestFirst, shownTime } from '../../../records/shown-time.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
 import { Table } from './layout.tsx';
-import { Status, Tags, Time, Words } from './values.tsx';
+import { Status, Tags, TenantLine, Time, Words } from './values.tsx';
 
 interface Props {
   readonly label: string;
@@ -26,6 +27,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             <a href={eventHref(event)}>
               <code>{visible(event.eventId)}</code>
             </a>
+            <TenantLine source={event.source} />
             {event.repair !== undefined && (
               <p class="repair-line muted">
                 <span class="badge info">Repair</span> {visible(event.repair.name)}
@@ -36,11 +38,11 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             )}
             <MessageLines messages={event.messages ?? []} />
           </td>
-          <td>{(event.repair ?? event).source}</td>
+          <td>{withoutTenant((event.repair ?? event).source)}</td>
           <td>
             <Words text={shownType(event)} />
           </td>
-          <td>{event.tags.length > 0 && <Tags tags={event.tags} />}</td>
+          <td>{event.tags.length > 0 && <Tags tags={event.tags} source={event.source} />}</td>
           <td class="muted">{event.release !== undefined && <code>{visible(event.release)}</code>}</td>
           <td class="muted">
             <Time at={shownTime(event)} />

@@ -43,6 +43,12 @@ export function Filters({ session, query }: ViewProps): VNode {
           ))}
         </select>
       </label>
+      {(query['tenant'] !== undefined || session.sources.some(({ hasTenants }) => hasTenants)) && (
+        <label>
+          Tenant
+          <input name="tenant" placeholder="All tenants" spellcheck={false} onChange={apply} />
+        </label>
+      )}
       <label>
         Status
         <select name="status" onChange={apply}>

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { withoutTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import type { MessageQueue, ParkedMessage, ParkedMessages, Session } from '../../../base/views.ts';
 import { shownMessage } from '../../../records/shown-text.ts';
 import { NOUNS } from '../explanations.ts';
@@ -11,7 +12,7 @@ import { type Action, ActionButtons } from './actions.tsx';
 import { Table } from './layout.tsx';
 import { ParkedGroup } from './parked-group.tsx';
 import { Loaded } from './states.tsx';
-import { Status, Time, Words } from './values.tsx';
+import { Status, TenantLine, Time, Words } from './values.tsx';
 
 interface Props {
   readonly session: Session;
@@ -86,9 +87,10 @@ const MessageTable = ({
             <a href={eventHref(row)}>
               <code>{visible(row.eventId)}</code>
             </a>
+            <TenantLine source={row.source} />
             {showsErrors && <p class="muted">{visible(shownMessage(row.lastError))}</p>}
           </td>
-          <td>{visible(row.source)}</td>
+          <td>{visible(withoutTenant(row.source))}</td>
           <td>
             <Words text={row.type} />
           </td>

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { splitTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import { formatNumber, visible } from '../format.ts';
 import { href } from '../route.ts';
 
@@ -33,10 +34,21 @@ export const Words = ({ text }: { readonly text: string }): VNode => (
   </>
 );
 
-export const Tags = ({ tags }: { readonly tags: readonly string[] }): VNode => (
+/** The line under an event's ID that names its tenant, if its source includes one. */
+export function TenantLine({ source }: { readonly source: string }): VNode | null {
+  const { tenant } = splitTenant(source);
+  return tenant === undefined ? null : (
+    <p class="tenant muted">
+      Tenant <code>{visible(tenant)}</code>
+    </p>
+  );
+}
+
+/** Any tenant can use any tag, so the links of a tenant's event search only that tenant's events. */
+export const Tags = ({ tags, source }: { readonly tags: readonly string[]; readonly source: string }): VNode => (
   <span class="tags">
     {tags.map((tag) => (
-      <a key={tag} href={href('events', { q: tag })}>
+      <a key={tag} href={href('events', { q: tag, tenant: splitTenant(source).tenant })}>
         {visible(tag)}
       </a>
     ))}

@@ -1,4 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact';
+import { forTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import { describeAge } from '../../../base/describe-age.ts';
 import type { Backlog, SourceBacklog } from '../../../base/views.ts';
 import { isWaiting } from '../../../records/shown-status.ts';
@@ -64,7 +65,7 @@ function WaitingEvents({ sources, isCapped, queuedMessages, slots = [] }: Backlo
               {...each}
               name={source}
               noun="event"
-              hrefOf={(eventId) => eventHref({ source, eventId })}
+              hrefOf={(eventId) => eventHref({ source: forTenant(source, error?.tenant), eventId })}
             >
               <a href={href('events', { source, status })}>View {isWaiting(error) ? 'waiting' : status} events</a>
             </Wait>
@@ -124,6 +125,7 @@ function Wait({
             Latest {isWaiting(error) ? 'reason' : 'error'}
             {isSampled && ' in a sample'}, <Time at={error.at} />, from{' '}
             <a href={hrefOf(error.eventId)}>{visible(error.eventId)}</a>
+            {error.tenant !== undefined && <span class="tenant"> of tenant {visible(error.tenant)}</span>}
           </p>
         </>
       )}

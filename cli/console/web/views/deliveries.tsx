@@ -1,8 +1,9 @@
 import type { VNode } from 'preact';
+import { withoutTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import type { EmulatorState } from '../../../base/views.ts';
 import { Card, PageHeading, Table } from '../components/layout.tsx';
 import { Empty, Loaded } from '../components/states.tsx';
-import { Figure, Status, Time, Words } from '../components/values.tsx';
+import { Figure, Status, TenantLine, Time, Words } from '../components/values.tsx';
 import { visible } from '../format.ts';
 import { eventHref, href, type ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
@@ -42,9 +43,10 @@ export function Deliveries({ session }: ViewProps): VNode {
                         <code>
                           {isEvent ? <a href={eventHref({ source, eventId })}>{visible(eventId)}</a> : visible(eventId)}
                         </code>
+                        <TenantLine source={source} />
                         <p class="muted">{visible(reason)}</p>
                       </td>
-                      <td>{visible(source)}</td>
+                      <td>{visible(withoutTenant(source))}</td>
                       <td>
                         <Words text={type} />
                       </td>

@@ -1,5 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { splitTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import type { EventDetails } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
 import { shownType } from '../../../records/shown-text.ts';
@@ -153,7 +154,7 @@ function EventLink({ inboxKey }: { readonly inboxKey: string }): VNode {
 }
 
 function Facts({ event }: { readonly event: EventDetails }): VNode {
-  const { source } = event.repair ?? event;
+  const { source, tenant } = splitTenant((event.repair ?? event).source);
   const { eventId, tags, appliedAt, processedAt, expiresAt } = event;
   // Extra attempts (`events retry`) and attempts that ask to retry later are numbered in the timeline, but are not
   // included in `event.attempts`.
@@ -170,9 +171,16 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
         <Fact name="Source">
           <a href={href('events', { source })}>{source}</a>
         </Fact>
+        {tenant !== undefined && (
+          <Fact name="Tenant">
+            <a href={href('events', { tenant })}>
+              <code>{visible(tenant)}</code>
+            </a>
+          </Fact>
+        )}
         {tags.length > 0 && (
           <Fact name="Tags">
-            <Tags tags={tags} />
+            <Tags tags={tags} source={event.source} />
           </Fact>
         )}
         {event.release !== undefined && (

@@ -75,6 +75,11 @@ export function Events({ session, query }: ViewProps): VNode {
       <div class={showsFilters ? undefined : 'wide-only'}>
         <Filters session={session} query={query} />
       </div>
+      {page.data?.mayMissTenants === true && (
+        <p class="notice warning">
+          Not every event was searched for this ID, so other tenants may have it. Enter a tenant to search its events.
+        </p>
+      )}
       <div class="card">
         <Loaded resource={page}>
           {({ events, cursor: next }) => {
@@ -85,7 +90,8 @@ export function Events({ session, query }: ViewProps): VNode {
             if (isFiltered)
               return (
                 <Empty title="No matching events">
-                  IDs and tags must match exactly, including case. Types accept a wildcard, such as invoice.*
+                  {filters['tenant'] === undefined ? 'IDs and tags' : 'Tenants, IDs and tags'} must match exactly,
+                  including case. Types accept a wildcard, such as invoice.*
                 </Empty>
               );
             return (

@@ -46,19 +46,17 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
           : 'Traffic by source. CloudWatch metrics can lag by a few minutes.'}
       </PageHeading>
       {!session.isLocal && <Alarms />}
-      {sources.map((each) => (
-        <WrongSecret
-          key={each.source}
-          {...each}
-          command={session.sources.find(({ name }) => name === each.source)?.showSecret}
-        />
-      ))}
+      {sources.map((each) => {
+        const { showSecret, hasTenants } = session.sources.find(({ name }) => name === each.source) ?? {};
+        // An unknown tenant counts as a wrong signature, and the source has no secret to compare.
+        return hasTenants === true ? null : <WrongSecret key={each.source} {...each} command={showSecret} />;
+      })}
       <Loaded resource={queues}>{(depths) => <ParkedNotice {...depths} held={held.data} />}</Loaded>
       {held.error !== undefined && <p class="notice warning">Held messages were not counted. {held.error}</p>}
       <Waiting refreshMs={refreshMs} />
       <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
       <div class="sources">
-        {session.sources.map(({ name, url }) => {
+        {session.sources.map(({ name, url, hasTenants }) => {
           const counts = sources.find(({ source }) => source === name);
           return (
             <Card key={name} title={name} actions={<a href={href('events', { source: name })}>View events</a>}>
@@ -68,8 +66,9 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
                   {url.slice(0, -name.length)}
                   <wbr />
                   {name}
+                  {hasTenants === true && '/<tenant>'}
                 </code>
-                <CopyButton text={url} label={`${name} webhook URL`} />
+                <CopyButton text={hasTenants === true ? `${url}/` : url} label={`${name} webhook URL`} />
               </div>
             </Card>
           );
