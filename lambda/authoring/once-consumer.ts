@@ -1,4 +1,4 @@
-import type { HandlerAnswer, JsonValue, Work } from '../core/handler/handler.ts';
+import type { HandlerAnswer, JsonValue, TenantId, Work } from '../core/handler/handler.ts';
 import type { HandlerOptions } from '../core/handler/hooks.ts';
 import type { ConsumedPayloads, NotAFunction } from '../core/handler/topics.ts';
 import { anyThat, choiceOf, optional, readOptions } from '../core/options.ts';
@@ -12,8 +12,8 @@ import { routeByTopic, topicProblems } from './topic-map.ts';
 export interface ConsumedMessage<Payload = JsonValue> {
   /** The outbox ID, which is the same on every delivery of the message. */
   readonly id: string;
-  /** The tenant of the event that emitted the message. Absent if its source has no tenants. */
-  readonly tenant?: string | undefined;
+  /** The tenant of the event that emitted the message, as a string. Absent if its source has no tenants. */
+  readonly tenant?: TenantId<this>;
   /** The topic passed to `work.emit`. */
   readonly topic: string;
   /** The payload passed to `work.emit`, parsed from JSON and not validated. Integers beyond 2^53 are `bigint`. */

@@ -25,12 +25,19 @@ export type HandlerResult = { readonly [key: string]: any };
 
 type EmittedPayloads = Payloads<JsonValue | HandlerResult>;
 
+/**
+ * The type of `tenant`, whose value is a string. It resolves to `any`, so that your own event and message types can have a
+ * `tenant` of another type. In an intersection with such a type, it resolves to that type.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: only `any` both accepts every type and is assignable to `string`
+export type TenantId<Owner> = { [Key in keyof Owner]: 0 } extends { tenant: 0 } ? unknown : any;
+
 /** A verified webhook event. */
 export interface WebhookEvent<Body = unknown> {
   /** The source's key in `defineSources`. */
   readonly source: string;
-  /** The `id` that the source's `findTenant` returned. Absent if the source has no tenants. */
-  readonly tenant?: string | undefined;
+  /** The `id` that the source's `findTenant` returned, as a string. Absent if the source has no tenants. */
+  readonly tenant?: TenantId<this>;
   /** The provider's event ID, or `body_` and the SHA-256 of the request body if the provider sends none. */
   readonly id: string;
   /** The most specific event type, such as `invoice.paid` or `issues.opened`. */

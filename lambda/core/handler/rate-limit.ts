@@ -19,7 +19,9 @@ export interface RateLimit<Body = unknown> {
   readonly key?:
     | ((event: {
         readonly source: string;
-        readonly tenant?: string | undefined;
+        /** A string, as in `WebhookEvent`. */
+        // biome-ignore lint/suspicious/noExplicitAny: see `TenantId`
+        readonly tenant?: any;
         readonly id: string;
         readonly type: string;
         readonly body: Body;
