@@ -3,8 +3,9 @@
  *
  * SQS does not give groups turns. It demotes only a group that has over a tenth of the load. If every tenant had its own
  * group, a source with many busy tenants would have none that qualifies, and its backlog would delay every other source.
- * So a message has its source's group, unless its tenant is busy enough to delay the other tenants. A tenant is a value
- * of the rate limit's `key`, or else the tenant that `findTenant` returned.
+ * So a message has its source's group, unless its tenant is busy enough to delay the other tenants. A tenant is the one
+ * that `findTenant` returned, or else a value of the rate limit's `key`. The former comes first, because it chooses its
+ * payloads, and could spread its events over so many keys that none is busy.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-fair-queues-detailed.html
  */
@@ -19,8 +20,8 @@ const RECENT_EVENTS = 50;
 
 /** The group that a message gets if its tenant is busy, or `undefined` if it has no tenant. */
 function ownGroupOf({ source, wait }: Envelope): string | undefined {
-  if (wait?.tenant !== undefined) return `${withoutTenant(source)}#${wait.tenant}`;
-  return splitTenant(source).tenant === undefined ? undefined : fairGroupOf(source);
+  if (splitTenant(source).tenant !== undefined) return fairGroupOf(source);
+  return wait?.tenant === undefined ? undefined : `${source}#${wait.tenant}`;
 }
 
 /** The group of a waiting message. A slot shows that its tenant is beyond its rate limit, unless all tenants share that. */

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { createEventsQueue } from '../../../lambda/adapters/sqs/events-queue.ts';
 import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
+import { waitingGroupOf } from '../../../lambda/core/queue/event-group.ts';
+import { epochMs } from '../../../lambda/core/time.ts';
 import { anEvent } from '../../support/events.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { createMemoryQueues } from '../../support/memory-queues.ts';
@@ -46,6 +48,21 @@ it("gives only a busy tenant of findTenant a group of its own, and counts it amo
   const groups = await groupsOf([...many, ...times(10, 'shop/big', undefined), ['shop/small', undefined]]);
 
   expect([...new Set(groups.slice(0, -2)), ...groups.slice(-2)]).toEqual(['shop', 'shop/big', 'shop']);
+});
+
+it("does not let a tenant of findTenant hide in its source's group by varying its rate limit's key", async () => {
+  const groups = await groupsOf(Array.from({ length: 10 }, (_, n): Sender => ['shop/big', `key${n}`]));
+
+  expect(groups.at(-1)).toBe('shop/big');
+});
+
+it("gives a tenant's messages one group while they wait for the slots of different keys", () => {
+  const slot = { perSecond: 1, at: epochMs(1), since: epochMs(0) };
+  const envelope = toEnvelope(anEvent({ source: 'shop/big' }));
+
+  const groups = ['a', 'b', undefined].map((tenant) => waitingGroupOf({ ...envelope, wait: { slot, tenant } }));
+
+  expect(groups).toEqual(['shop/big', 'shop/big', 'shop']);
 });
 
 it('hashes the group of a busy tenant if SQS would reject it as too long', async () => {
