@@ -6,7 +6,7 @@ import type { Publication, PublishResult, Targets } from '../../core/publication
 import { publishedGroupOf } from '../../core/queue/fifo-group.ts';
 import { between, seconds } from '../../core/time.ts';
 import type { TargetsConfig } from '../../environment.ts';
-import { toMessageBody } from '../sqs/message-body.ts';
+import { toAttribute, toMessageBody } from '../sqs/message-body.ts';
 import { sizeOf, textAttributes } from '../sqs/send-batch.ts';
 import type { Buses } from './buses.ts';
 import { failureOf, tooLarge } from './send-failure.ts';
@@ -58,13 +58,6 @@ export function createTargets(
  * `MaximumMessageSize`.
  */
 const PERMANENT = ['InvalidMessageContents', 'InvalidParameterValue', 'InvalidParameterValueException'];
-
-/**
- * Replaces the characters that SQS rejects. An attribute is plain text, and so has no escapes.
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_SendMessage.html
- */
-const toAttribute = (text: string): string =>
-  text.replaceAll(/[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
 
 async function sendToQueue(
   sqs: Sqs,

@@ -4,7 +4,7 @@ import { tenantOfKey } from '../../core/inbox/tenant-keys.ts';
 import { fifoGroupOf, type PendingMessage } from '../../core/outbox/outbox-row.ts';
 import { fairGroupOf } from '../../core/queue/fair-group.ts';
 import { toIso } from '../../core/time.ts';
-import { toMessageBody } from './message-body.ts';
+import { toAttribute, toMessageBody } from './message-body.ts';
 import { type BatchMessage, type SendResult, sendBatch, sizeOf, textAttributes, toBatches } from './send-batch.ts';
 
 export type OutboxQueue = ReturnType<typeof createOutboxQueue>;
@@ -19,11 +19,13 @@ export const createOutboxQueue = (
   /**
    * Splits messages into batches, like {@link toBatches}. For a FIFO queue, a batch has at most one message per group.
    * A batch can fail partially, which would let a later message overtake an earlier one.
+   *
+   * A message with an invalid attribute is treated like an oversized one, so that it cannot fail a request that has others.
    */
   toBatches: (messages: readonly PendingMessage[]): readonly (readonly PendingMessage[])[] =>
     toBatches(
       messages,
-      (message) => sizeOf(toMessage(message, isFifo)),
+      (message) => (hasValidAttributes(message) ? sizeOf(toMessage(message, isFifo)) : Infinity),
       ({ group }, batch) => !isFifo || group === undefined || batch.every((earlier) => earlier.group !== group),
     ),
   /** Sends one batch. See {@link sendBatch}. */
@@ -34,6 +36,10 @@ export const createOutboxQueue = (
       messages.map((message) => toMessage(message, isFifo)),
     ),
 });
+
+/** Any of these can come from a payload, whose sender may have put a control character in it. */
+const hasValidAttributes = ({ id, topic, group = '' }: PendingMessage): boolean =>
+  [id, topic, group].every((text) => toAttribute(text) === text);
 
 const toMessage = ({ id, topic, payload, createdAt, group }: PendingMessage, isFifo: boolean): BatchMessage => ({
   MessageBody: toMessageBody(payload),

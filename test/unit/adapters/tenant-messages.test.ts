@@ -73,6 +73,18 @@ it("only a tenant's outbox message has the attribute tenant", async () => {
 });
 
 it.each([
+  ['event ID', 'shop/bolt#\u0000#1', undefined],
+  ['group', 'shop/bolt#1#1', '\uffff'],
+])("a message whose %s SQS rejects shares no request with other tenants' messages", (_, id, group) => {
+  const queue = createOutboxQueue({} as never, { url: 'https://queue.example/a', isFifo: false });
+  const valid = (n: number) => aMessage(`shop/acme#é😀\t${n}#1`, undefined);
+
+  const batches = queue.toBatches([valid(1), valid(2), aMessage(id, group), valid(3)]);
+
+  expect(batches.map(({ length }) => length)).toEqual([2, 1, 1]);
+});
+
+it.each([
   ['shop/..', 'shop/tenant-..'],
   ['shop', 'shop'],
 ])('a large body of %s is stored under %s, which is no relative path', async (source, prefix) => {
