@@ -21,4 +21,5 @@ export const connectTenants = (parts: ReceiveParts, documents: ProviderDocuments
         lookUp: createLookUp(parts),
         documents,
         clock: parts.clock,
+        telemetry: parts.telemetry,
       });

@@ -4,9 +4,10 @@ import { urlOfTenant } from '../authoring/find-tenant.ts';
 import type { Source } from '../authoring/source.ts';
 import type { InboundRequest } from '../core/event.ts';
 import type { Rejection } from '../core/outcome.ts';
-import type { Clock, Invocation } from '../core/ports.ts';
+import type { Clock, Invocation, Telemetry } from '../core/ports.ts';
 import type { LookUpTenant, TenantResult } from './look-up-tenant.ts';
 import { createTenantCache, type TenantCache } from './tenant-cache.ts';
+import { createCheckTenant, watchVerifier } from './tenant-mistakes.ts';
 import { type Verified, type VerifyDeps, verify } from './verify.ts';
 
 export interface TenantVerdict {
@@ -26,24 +27,30 @@ export interface VerifyTenantDeps extends Pick<VerifyDeps, 'documents'> {
   readonly sources: Iterable<Source>;
   readonly lookUp: LookUpTenant;
   readonly clock: Clock;
+  readonly telemetry: Pick<Telemetry, 'warn'>;
 }
 
-export function createVerifyTenant({ sources, lookUp, documents, clock }: VerifyTenantDeps): VerifyTenant {
-  const caches = new Map<string, TenantCache>();
-  for (const { name, findTenant } of sources) {
-    if (findTenant !== undefined)
-      caches.set(
-        name,
-        createTenantCache((tenantName) => lookUp(findTenant, tenantName), clock),
-      );
+export function createVerifyTenant({ sources, lookUp, documents, clock, telemetry }: VerifyTenantDeps): VerifyTenant {
+  const checkTenant = createCheckTenant(telemetry);
+  const prepared = new Map<string, { readonly cache: TenantCache; readonly provider: Source['provider'] }>();
+  for (const source of sources) {
+    const { name, findTenant } = source;
+    if (findTenant === undefined) continue;
+    const cache = createTenantCache(async (tenantName) => {
+      const result = await lookUp(findTenant, tenantName);
+      checkTenant(name, result);
+      return result;
+    }, clock);
+    prepared.set(name, { cache, provider: watchVerifier(source, telemetry) });
   }
 
   return async (source, request, signedBytes, invocation) => {
     const { tenantName = '' } = request;
+    const { cache, provider = source.provider } = prepared.get(source.name) ?? {};
     // `verify` decides by the secrets that it read last, so the ID always comes from the same lookup as the secret.
     const lookups: TenantResult[] = [];
-    const secretsOf = async (name: string, after: 'start' | 'mismatch'): Promise<SecretResult> => {
-      const result = await caches.get(name)?.(tenantName, after);
+    const secretsOf = async (_source: string, after: 'start' | 'mismatch'): Promise<SecretResult> => {
+      const result = await cache?.(tenantName, after);
       if (result !== undefined) lookups.push(result);
       return result?.kind === 'found' && result.secrets.length > 0
         ? { kind: 'found', secrets: result.secrets }
@@ -51,7 +58,8 @@ export function createVerifyTenant({ sources, lookUp, documents, clock }: Verify
     };
     const publicUrl = source.publicUrl && urlOfTenant(source.publicUrl, tenantName);
     const deps = { secrets: { secretsOf }, documents };
-    return toVerdict(await verify(deps, { ...source, publicUrl }, request, signedBytes, invocation), lookups.at(-1));
+    const verified = await verify(deps, { ...source, provider, publicUrl }, request, signedBytes, invocation);
+    return toVerdict(verified, lookups.at(-1));
   };
 }
 

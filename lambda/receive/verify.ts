@@ -67,7 +67,9 @@ export async function verify(
   const first = await check(cached);
   // A user's verifier may have thrown because of a secret that has since been corrected.
   const hasThrown = first.kind === 'key-unavailable' && 'verifyAsync' in scheme && invocation?.signal.aborted !== true;
-  if (!hasThrown && !mayPassWithOtherSecrets(first)) return first;
+  // A custom verifier may give any reason for a wrong secret, and a tenant's new secret must work within five seconds.
+  const mayBeRotated = first.kind === 'unauthenticated' && scheme.kind === 'code' && source.findTenant !== undefined;
+  if (!hasThrown && !mayBeRotated && !mayPassWithOtherSecrets(first)) return first;
 
   const fresh = await secretSource.secretsOf(source.name, 'mismatch');
   return isSame(cached, fresh) ? first : await check(fresh);

@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { type AsyncInput, asyncScheme, hmac } from '../../../lambda/oncehook.ts';
+import { event, SHOP } from './a-receiver.ts';
+import { makeTenantReceiver } from './a-tenant-receiver.ts';
+
+describe('the result of findTenant', () => {
+  const SHARED = [expect.stringContaining('the same secret for two tenants')];
+
+  it("causes a warning if a lookup that ignores case returns the URL's name as the ID", async () => {
+    const { store, deliver, receiver, handled } = await makeTenantReceiver();
+    store.find = (name) => ({ id: name, secrets: ['secret-of-acme'] });
+
+    for (const name of ['acme', 'ACME']) await deliver(name);
+
+    expect([handled, receiver.warnings]).toEqual([['e1', 'e1'], SHARED]);
+    expect(receiver.logged).toEqual([{ source: 'shop/ACME', otherTenant: 'acme' }]);
+  });
+
+  it('causes one warning for each lookup if two tenants share any secret', async () => {
+    const { shops, deliver, receiver } = await makeTenantReceiver();
+    shops.set('zeta', { id: 't2', secrets: ['secret-of-zeta', 'secret-of-acme'] });
+
+    for (const name of ['acme', 'zeta', 'acme', 'zeta']) await deliver(name);
+
+    expect(receiver.warnings).toEqual(SHARED);
+  });
+
+  it('causes no warning for the spellings and rotations of one tenant, or for empty secrets', async () => {
+    const { shops, deliver, receiver } = await makeTenantReceiver();
+    shops.set('zeta', { id: 't2', secrets: ['secret-of-zeta', ''] });
+    await deliver('acme');
+    shops.set('acme', { id: 't1', secrets: ['next', 'secret-of-acme', ''] });
+
+    for (const name of ['ACME', 'zeta']) await deliver(name);
+
+    expect(receiver.warnings).toEqual([]);
+  });
+
+  it.each(['undefined', 'null', 'NaN'])('causes a warning if a missing value became the text %s', async (text) => {
+    const { shops, deliver, receiver } = await makeTenantReceiver();
+    shops.set('acme', { id: text, secrets: ['secret-of-acme'] });
+    shops.set('zeta', { id: 't2', secrets: ['secret-of-zeta', text] });
+
+    for (const name of ['acme', 'zeta']) await deliver(name);
+
+    expect(receiver.warnings).toEqual([expect.stringContaining('an id'), expect.stringContaining('a secret')]);
+  });
+});
+
+describe("a tenant's custom verifier", () => {
+  const VERIFIED = { kind: 'verified', secretIndex: 0 } as const;
+  const REJECTED = { kind: 'rejected', reason: 'malformed_signature' } as const;
+  type Verify = (input: Omit<AsyncInput, 'signal'>) => typeof VERIFIED | typeof REJECTED;
+
+  const checkToken: Verify = ({ request, secrets }) =>
+    secrets.includes(request.headers['token'] ?? '') ? VERIFIED : REJECTED;
+
+  describe.each([
+    ['asynchronous', (verify: Verify) => asyncScheme({ verify: async (input) => verify(input) })],
+    [
+      'synchronous',
+      (verify: Verify) => ({ kind: 'code', requires: [], secret: hmac(SHOP).scheme.secret, verify }) as const,
+    ],
+  ])('that is %s', (_, toScheme) => {
+    async function start(verify: Verify) {
+      const made = await makeTenantReceiver({ provider: { ...hmac(SHOP), scheme: toScheme(verify) } });
+      const send = async (token: string) =>
+        (await made.receiver.send('shop/acme', { body: event('e1'), headers: { token } })).statusCode;
+      return { ...made, send };
+    }
+
+    it.each<[string, Verify, number, number]>([
+      ['accepts without reading the secrets', () => VERIFIED, 200, 1],
+      ['rejects without reading them', () => REJECTED, 401, 0],
+      ['reads them', checkToken, 200, 0],
+    ])('causes a warning once, or none, if it %s', async (_case, verify, status, warnings) => {
+      const { send, receiver } = await start(verify);
+
+      expect([await send('secret-of-acme'), await send('secret-of-acme')]).toEqual([status, status]);
+
+      expect(receiver.warnings).toEqual(Array(warnings).fill(expect.stringContaining('without reading `secrets`')));
+    });
+
+    it('gets a new secret within five seconds, whatever reason it rejects with', async () => {
+      const { send, shops, receiver } = await start(checkToken);
+      await send('secret-of-acme');
+      shops.set('acme', { id: 't1', secrets: ['next'] });
+      receiver.clock.advance(5000);
+
+      expect(await send('next')).toBe(200);
+    });
+  });
+});
