@@ -111,6 +111,13 @@ describe('a sample with a tenant', () => {
     },
   );
 
+  it("gives a consumer an event-id key that a tenant with the source's name cannot imitate", async () => {
+    const consumed = await attemptMessage(onceConsumer(report), { payload: {}, id: 'shop/acme#1001#1' });
+    const imitated = await attempt(report, { body: {}, id: 'acme#1001#1', tenant: 'shop' });
+
+    expect([consumed.result?.['key'], imitated.result?.['key']]).toEqual(['acme/shop/acme#1001#1', 'shop/acme#1001#1']);
+  });
+
   it('is rejected if the tenant is invalid, or differs from that of the message ID', async () => {
     const message = { payload: {}, id: 'shop#1#1', tenant: 'acme' };
 

@@ -18,7 +18,7 @@ import { OncehookError } from '../../core/errors.ts';
 import type { StepOptions } from '../../core/handler/handler.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
-import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import { OUTBOX_SOURCE, sha256Hex, sourceOfMessage } from '../../core/inbox/inbox-key.ts';
 import { RECORDING_A_STEP, type StepRecord } from '../../core/inbox/step-record.ts';
 import { externalIdOf } from '../../core/inbox/tenant-keys.ts';
 import type { Invocation, Telemetry } from '../../core/ports.ts';
@@ -154,5 +154,7 @@ const notStarted = (step: string, why: string): OncehookError =>
 function stepKey({ source, eventId, key }: ChangeName, name: string, form: 'hash' | 'event-id'): string {
   if (form !== 'event-id') return sha256Hex(JSON.stringify([source, eventId, name]));
   // A repair has its event's ID, which the remote service has already seen.
-  return isRepairSource(source) ? key : externalIdOf(source, eventId);
+  if (isRepairSource(source)) return key;
+  // A message's ID starts with its source's name, which could be another tenant's ID, so it needs the prefix too.
+  return externalIdOf(source === OUTBOX_SOURCE ? sourceOfMessage(eventId) : source, eventId);
 }
