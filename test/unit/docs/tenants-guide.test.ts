@@ -1,0 +1,132 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { type Handler, hours, Permanent } from '../../../lambda/oncehook.ts';
+import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
+import { TABLES } from '../../support/config.ts';
+import { aHistory } from '../history/a-history.ts';
+import { aMailer, mail } from '../history/a-mailer.ts';
+import { sectionOf } from './pages.ts';
+
+const PAGE = 'docs/guides/tenants.md';
+
+/** Imports the first sample under a heading of the guide. */
+async function sampleUnder(heading: string) {
+  // Inside the repository, so that its imports resolve, and in a folder that the linters ignore.
+  mkdirSync('dist', { recursive: true });
+  const folder = resolve(mkdtempSync('dist/guide-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [code = ''] = /(?<=```ts\n).*?(?=```)/s.exec(sectionOf(PAGE, heading)) ?? [];
+  writeFileSync(join(folder, 'sample.ts'), code);
+  return import(join(folder, 'sample.ts'));
+}
+
+/** The arguments of each command under a heading of the guide. */
+const commandsUnder = (heading: string): readonly (readonly string[])[] =>
+  [...sectionOf(PAGE, heading).matchAll(/^npx oncehook (.+) --stack Webhooks$/gm)].map(([, line = '']) =>
+    (line.match(/'[^']*'|\S+/g) ?? []).map((each) => each.replaceAll("'", '')),
+  );
+
+const tables = { shops: { partitionKey: 'id' }, balances: { partitionKey: 'tenant', sortKey: 'customer' } };
+const order = (id: number, amount: number) => ({ id, event: 'order.paid', customer: 'c1', amount });
+
+it('each shop credits its own customer once, in every order, with duplicates and crashes', async () => {
+  const { sources } = await sampleUnder('Define the source');
+
+  await testSchedules({
+    async receiver() {
+      const receiver = await testReceiver({ sources, tables, redirectSdk: false });
+      receiver.seed('shops', { id: 'acme', secret: 'a' }, { id: 'bolt', secret: 'b' });
+      return receiver;
+    },
+    events: [
+      { source: 'shop', tenant: 'acme', body: order(1001, 5) },
+      { source: 'shop', tenant: 'bolt', body: order(1001, 70) },
+      { source: 'shop', tenant: 'acme', body: order(1002, 1) },
+    ],
+    check(receiver) {
+      const balances = receiver.items('balances').map(({ tenant, balance }) => [tenant, balance]);
+      expect(Object.fromEntries(balances)).toEqual({ acme: 6, bolt: 70 });
+    },
+  });
+});
+
+it('the functions connect, rotate and remove one shop while another keeps working', async () => {
+  const { sources } = await sampleUnder('Define the source');
+  await using receiver = await testReceiver({ sources, tables });
+  const { connect, startRotation, finishRotation, remove } = await sampleUnder('Connect a customer');
+  const [shop, other] = [await connect(), await connect()];
+  const statuses = async (tenant: string, ...secrets: readonly string[]) =>
+    (await Promise.all(secrets.map((secret) => receiver.send('shop', order(1, 5), { tenant, secret })))).map(
+      ({ status }) => status,
+    );
+  expect(await statuses(shop.id, shop.secret, other.secret)).toEqual([200, 401]);
+
+  const rotations = await Promise.allSettled([startRotation(shop.id), startRotation(shop.id)]);
+  const started = rotations.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+  expect(await statuses(shop.id, shop.secret, ...started)).toEqual([200, 200]);
+  await finishRotation(shop.id);
+  expect(await statuses(shop.id, shop.secret, ...started)).toEqual([401, 200]);
+
+  await remove(shop.id);
+  for (const late of [startRotation, finishRotation]) await expect(late(shop.id)).rejects.toThrow('conditional');
+  expect(await statuses(shop.id, ...started)).toEqual([401]);
+  expect(await statuses(other.id, other.secret)).toEqual([200]);
+  expect(receiver.items('shops')).toEqual([other]);
+  expect(receiver.items('balances')).toMatchObject([shop, other].map(({ id }) => ({ tenant: id, balance: 5 })));
+});
+
+it('the commands stop and erase one tenant, and leave another with the same IDs and tags untouched', async () => {
+  const m = await aMailer();
+  const failing: Handler = ({ tenant }) => Promise.reject(new Error(`private to ${tenant}`));
+  const broken: Handler = ({ tenant }) => Promise.reject(new Permanent(`private to ${tenant}`));
+  const definition = { findTenant: (id: string) => ({ id, secrets: id }), retryFor: hours(20) };
+  m.release('bad', { ...definition, on: { paid: mail('receipt'), failing, broken } });
+  async function deliver(id: string, type: string): Promise<void> {
+    for (const tenant of ['acme', 'acme2']) {
+      const body = JSON.stringify({ id, type, customer: 'cus_7', email: `private to ${tenant}` });
+      await m.sendSigned(`ledger/${tenant}`, { body, secret: tenant });
+    }
+    await m.consume();
+  }
+  for (const [id, Thrown] of Object.entries({ mailed: undefined, bounced: Permanent, unlucky: Error })) {
+    if (Thrown !== undefined) m.api.fail((to) => new Thrown(to));
+    await deliver(id, 'paid');
+  }
+  for (const type of ['failing', 'broken']) await deliver(type, type);
+  const stored = async () => [...(await m.items()), ...(await m.items(TABLES.inbox))].map((row) => JSON.stringify(row));
+  const ofOther = async () => (await stored()).filter((row) => row.includes('/acme2#'));
+  const before = await ofOther();
+  expect(String(await stored())).toMatch(/private to acme\b/);
+
+  for (const [first = '', ...rest] of commandsUnder('Remove and erase a customer')) {
+    const { code, notes } = await m.run(first, ...rest, ...(rest[0] === 'list' ? [] : ['--yes']));
+    expect(code, notes).toBe(0);
+    expect(notes).not.toMatch(/^Not (stopped|applied|consumed|erased)/m);
+  }
+
+  expect(await ofOther()).toEqual(before);
+  m.api.recover();
+  m.release('fixed', { ...definition, on: { '*': mail('receipt') } });
+  await m.pass(90);
+  expect(m.api.sent.toSorted()).toEqual(
+    ['acme#mailed', 'acme2#failing', 'acme2#mailed', 'acme2#unlucky'].map((event) => `ledger/${event}#1`),
+  );
+  expect(String(await stored())).not.toMatch(/private to acme\b/);
+  expect(await m.json('dlq list')).toMatchObject([{ tenant: 'acme2', eventId: 'broken' }]);
+  expect(m.inQueue('outboxDlq')).toEqual(['ledger/acme2#bounced#1']);
+});
+
+it('the Stripe Connect source tags an event with its account', async () => {
+  const { sources } = await sampleUnder('One secret for many accounts');
+  const h = await aHistory({ sources });
+  const invoice = { object: 'event', livemode: false, data: { object: { id: 'in_1', customer: 'cus_1' } } };
+  for (const [n, account] of ['acct_1City', 'acct_2Town', undefined].entries())
+    await h.deliver(`evt_${n}`, 'invoice.paid', { ...invoice, account }, 'connect');
+
+  const [command = []] = commandsUnder('One secret for many accounts');
+
+  expect(await h.json(command.join(' '))).toMatchObject([{ eventId: 'evt_0', status: 'processed' }]);
+  expect(await h.json('events list --tag cus_1')).toHaveLength(3);
+  expect(h.warnings).toEqual([]);
+});
