@@ -14,6 +14,7 @@ import { isName } from '../core/outbox/target.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import { isWildcard } from '../core/wildcard.ts';
+import { convertHeaders } from '../providers/engine/header-case.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { FindTenant } from './find-tenant.ts';
 import { forwardingOf } from './forwarding.ts';
@@ -146,7 +147,8 @@ export function defineSources(
     }
     found.push(...repairProblems(definition.repairs, entryProblems));
     if (values !== undefined) {
-      const rules = rulesOf(name, definition, forRules);
+      const provider = convertHeaders(values.provider);
+      const rules = rulesOf(name, provider, definition, forRules);
       const isForwarding = [...rules.values()].some(({ handle }) => forwardingOf(handle) !== undefined);
       const {
         on: _,
@@ -154,10 +156,10 @@ export function defineSources(
         findTenant,
         retryFor: _inRules,
         rateLimit,
-        process = isForwarding || rateLimit !== undefined ? 'queued' : defaultProcess(values.provider),
+        process = isForwarding || rateLimit !== undefined ? 'queued' : defaultProcess(provider),
         ...options
       } = values;
-      const source = { ...options, ...(findTenant && { findTenant }), name, process, onOutcome, rules };
+      const source = { ...options, ...(findTenant && { findTenant }), name, provider, process, onOutcome, rules };
       const unsendable = [...rules.values()].flatMap((rule) => senderOf(rule.handle)?.problems(rule, source) ?? []);
       // Report forwarding problems instead of the general conflicts, whose advice (such as to process inline) would be
       // wrong for a source that forwards.
@@ -168,7 +170,7 @@ export function defineSources(
         found.push(
           "rateLimit queues the source's events. Remove process: 'inline', or set rateLimit on some rules only",
         );
-      const repairRulesOf = (on: typeof definition.on) => rulesOf(name, { ...definition, on }, forRules);
+      const repairRulesOf = (on: typeof definition.on) => rulesOf(name, provider, { ...definition, on }, forRules);
       if (found.length === 0) defined.set(name, withRepairRules(source, repairs, repairRulesOf));
     }
     problems.push(...found.map((problem) => `source ${JSON.stringify(name)}: ${problem}`));
@@ -208,7 +210,8 @@ function copyRule(rule: EventRule<never>): EventRule<never> {
 
 const rulesOf = (
   source: string,
-  { provider, on, onFailure, retryFor, rateLimit }: SourceDefinition<Readonly<Record<string, never>>>,
+  provider: AnyPreset,
+  { on, onFailure, retryFor, rateLimit }: SourceDefinition<Readonly<Record<string, never>>>,
   { around, strict, ignoreWarnings }: HandlerOptions,
 ): Source['rules'] =>
   new Map(

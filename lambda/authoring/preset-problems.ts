@@ -51,8 +51,8 @@ function signatureProblems({ header, field, format, signed, idHeader, timestamp 
 }
 
 /** Describes each problem of the source's preset, in whole sentences. */
-export function presetProblems({ provider, id: idFunction }: Source): readonly string[] {
-  const { scheme, body, id, type, defaultType, classify, batch, headers, headersHiddenFromId = [] } = provider;
+export function presetProblems({ provider }: Source): readonly string[] {
+  const { scheme, body, id, type, defaultType, classify, batch, headers } = provider;
   const identifying = headerNamesIn(identifyingPartsOf(provider));
   const unmatched = [...new Set([...identifying, ...headers])].filter(hasCapitals);
   const unlisted = identifying.filter((name) => !hasCapitals(name) && !headers.includes(name));
@@ -66,10 +66,6 @@ export function presetProblems({ provider, id: idFunction }: Source): readonly s
       [
         unmatched.length > 0,
         `No header matches ${unmatched.join(', ')}. Use lower case, but never list a credential. ${retries}`,
-      ],
-      [
-        idFunction !== undefined && headersHiddenFromId.length > 0,
-        `The source's id function does not see ${headersHiddenFromId.join(', ')}. Use lower case in headers. ${retries}`,
       ],
       [
         (provider.handshake ?? []).some((check) => check.kind === 'echo-header' && !check.header.includes('challenge')),

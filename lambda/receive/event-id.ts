@@ -155,9 +155,7 @@ function applyOverride(source: Source, event: IdentifiableEvent): { readonly eve
   if (source.id === undefined) return { eventId: event.id };
   let id: unknown;
   try {
-    const hidden = source.provider.headersHiddenFromId ?? [];
-    const headers = Object.fromEntries(Object.entries(event.headers).filter(([name]) => !hidden.includes(name)));
-    id = source.id({ ...event, ...splitTenant(source.name), headers });
+    id = source.id({ ...event, ...splitTenant(source.name) });
   } catch (error) {
     const { name, message } = summarise(error);
     return { problem: `the id override of the source failed: ${name}: ${message}` };

@@ -6,7 +6,7 @@ import { type OptionRules, type OptionValues, readOptions } from '../../core/opt
 import { hours, seconds } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
 import type { CodeScheme } from './code-scheme.ts';
-import { withLowerCaseHeaders } from './header-case.ts';
+import { CONVERT_HEADERS, withLowerCaseHeaders } from './header-case.ts';
 import type { ProviderPreset } from './preset.ts';
 import type { HmacScheme, Scheme, SecretFormat, SignatureFields, SignaturePlace } from './scheme.ts';
 
@@ -29,17 +29,15 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
  * Defines a preset for a provider that `hmac()` cannot describe. `body` defaults to `json` and `successStatus` to 200.
  * Handlers see `content-type`, `user-agent`, `headers` and `retryHeaders`. The result is deeply frozen.
  *
- * Write header names in lower case. Capitals are converted, except where that would change the IDs of a deployed source.
+ * Write header names in lower case. `defineSources` converts capitals, except where that would change a deployed source's events.
  * Synthesis warns about those names, and about a preset that cannot work.
  */
 export function definePreset<AScheme extends Scheme | CodeScheme>(
   particulars: Particulars<AScheme>,
 ): ProviderPreset<AScheme> {
-  const preset = withLowerCaseHeaders(buildPreset(particulars));
-  const { id, unnamed, requiresId = id.length > 0 && unnamed === undefined } = preset;
-  const checked = { ...preset, requiresId };
-  freezeDeeply(checked);
-  return checked;
+  const { id, unnamed, requiresId = id.length > 0 && unnamed === undefined } = particulars;
+  const additions = { requiresId, [CONVERT_HEADERS]: withLowerCaseHeaders };
+  return buildPreset({ ...particulars, ...additions });
 }
 
 /** Completes and freezes a preset. Built-in presets call it directly, so their header names must be lower case. */

@@ -2,9 +2,9 @@
  * Converts the header names of a user's preset to lower case, as requests have them.
  *
  * Until 0.4.0, a name with capitals matched no header. A preset that received events all the same identified them without
- * that header, for example by their body hash. Reading the header now would give a retry another ID than its first
- * delivery, and apply it twice. So such a preset keeps the names that identify events as written, and synthesis reports
- * them. A preset that rejected every delivery has no IDs to keep.
+ * that header, for example by their body hash, and the source's functions never saw it. Reading the header now would give
+ * a retry another ID or `alsoOnce` name than its first delivery, and apply it twice. So such a preset keeps those names as
+ * written, and synthesis reports them. A preset that rejected every delivery has nothing to keep.
  */
 import { AUTHENTICATING } from './location.ts';
 import type { AnyPreset } from './preset.ts';
@@ -65,27 +65,36 @@ function rejectedEverything({ scheme, type, defaultType, classify }: AnyPreset):
   );
 }
 
-/** Returns the preset with every header name in lower case, unless that would change an ID or expose a credential. */
-export function withLowerCaseHeaders<Preset extends AnyPreset>(preset: Preset): Preset {
-  const { scheme, otherSignatures, handshake, tagHeaders, retryHeaders, batch } = preset;
-  const keepsIds = !rejectedEverything(preset);
-  const identifying = identifyingPartsOf(preset);
-  const unlisted = [
-    ...AUTHENTICATING,
-    ...(scheme.kind === 'token' ? headerNamesIn(scheme) : []),
-    // The worker identifies the entries of a large batch from the listed headers.
-    ...(keepsIds && batch !== undefined ? headerNamesIn(identifying) : []),
-  ].map(lower);
-  const headers = [...new Set(preset.headers.map((name) => (unlisted.includes(lower(name)) ? name : lower(name))))];
-  const added = headers.filter((name) => !preset.headers.includes(name));
-  return {
+/** Returns the preset with every header name in lower case, unless that would change its events or expose a credential. */
+export function withLowerCaseHeaders(preset: AnyPreset): AnyPreset {
+  const { scheme, otherSignatures, handshake, tagHeaders, retryHeaders } = preset;
+  const converted = {
     ...preset,
-    ...mapNames({ scheme, otherSignatures, handshake, ...(!keepsIds && identifying) }, lower),
-    headers,
-    ...(keepsIds && added.length > 0 && { headersHiddenFromId: added }),
+    ...mapNames({ scheme, handshake, ...(otherSignatures && { otherSignatures }) }, lower),
     ...(tagHeaders && { tagHeaders: tagHeaders.map(lower) }),
+  };
+  if (!rejectedEverything(preset)) return converted;
+
+  const mayHoldSecret = scheme.kind === 'token' || scheme.kind === 'code';
+  const credentials = [...AUTHENTICATING, ...(mayHoldSecret ? headerNamesIn(converted.scheme) : [])];
+  return {
+    ...converted,
+    ...mapNames(identifyingPartsOf(preset), lower),
+    headers: [...new Set(preset.headers.map((name) => (credentials.includes(lower(name)) ? name : lower(name))))],
     ...(retryHeaders && {
       retryHeaders: Object.fromEntries(Object.entries(retryHeaders).map(([name, value]) => [lower(name), value])),
     }),
   };
+}
+
+/**
+ * The key under which `definePreset` attaches {@link withLowerCaseHeaders}. It runs only when a source gets the preset,
+ * because a program may first spread the preset and replace parts of it. Bundles without `definePreset` leave it out.
+ */
+export const CONVERT_HEADERS: unique symbol = Symbol.for('oncehook.convertHeaders');
+
+/** Returns the preset that a source uses. */
+export function convertHeaders(preset: AnyPreset): AnyPreset {
+  const convert: unknown = Reflect.get(preset, CONVERT_HEADERS);
+  return typeof convert === 'function' ? convert(preset) : preset;
 }

@@ -141,8 +141,6 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly secretFields?: readonly (readonly string[])[];
   /** Lower-case names of the headers that handlers see and queues keep. Never list one that authenticates. */
   readonly headers: readonly string[];
-  /** Set by `definePreset`: those of `headers` that were written with capitals. The source's `id` function does not see them. */
-  readonly headersHiddenFromId?: readonly string[];
   /**
    * Headers that describe the provider's own retries, each with its value on a first attempt, or `null` if it is absent
    * then. `forward` always sends the first-attempt values, because a route may skip what looks like a retry.

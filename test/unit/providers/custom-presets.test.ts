@@ -110,6 +110,7 @@ describe('a capitalized header name', () => {
 
   it('works in the lists of headers, in other signatures and in a URL check', async () => {
     const provider = aCustomPreset({
+      scheme: hmacScheme({ header: 'X-S' }),
       headers: ['X-Shop'],
       tagHeaders: ['X-Shop'],
       retryHeaders: { 'X-Attempt': '1' },
@@ -119,7 +120,7 @@ describe('a capitalized header name', () => {
 
     expect((await deliver(provider, signed)).event?.headers).toMatchObject({ 'x-shop': 'acme' });
     expect((await deliver(provider, { ...signed, 'x-type': 'Ping' })).statusCode).toBe(204);
-    expect(provider).toMatchObject({
+    expect(defineSources({ shop: { provider, on } }).get('shop')?.provider).toMatchObject({
       tagHeaders: ['x-shop'],
       retryHeaders: { 'x-attempt': '1' },
       otherSignatures: [{ header: 'x-old' }],
@@ -127,16 +128,43 @@ describe('a capitalized header name', () => {
     expect(problemsOf(provider)).toEqual([]);
   });
 
-  it("stays hidden from the source's id function, whose IDs it would change, and is reported", async () => {
-    const provider = aCustomPreset({ headers: ['X-Shop', 'x-id'] });
+  it('shows no new header to the code of a preset that 0.4.0 accepted events for, and is reported', async () => {
+    const provider = aCustomPreset({ headers: ['X-Shop', 'x-id'], retryHeaders: { 'X-Time': null } });
     const id = ({ headers }: { headers: Record<string, string> }) => `${headers['x-shop']}:${headers['x-id']}`;
 
-    expect((await deliver(provider, signed, BODY, { id })).event?.id).toBe('undefined:h1');
-    expect(problemsOf(provider, { id })).toEqual([expect.stringContaining('id function does not see x-shop')]);
+    const { event } = await deliver(provider, signed, BODY, { id });
+
+    expect([event?.id, event?.headers]).toEqual(['undefined:h1', { 'x-id': 'h1' }]);
+    expect(problemsOf(provider)).toEqual([expect.stringContaining('No header matches X-Shop, X-Time')]);
+  });
+
+  it.each([
+    ['a type', { type: [] }, { defaultType: 'event' }],
+    ['a scheme', { scheme: hmacScheme({ header: 'X-S' }) }, { scheme: hmacScheme({ header: 'x-s' }) }],
+  ])('keeps the IDs of a copy that gives an unusable preset %s', async (_part, unusable, changes) => {
+    const copy = { ...aCustomPreset({ id: inHeaders.id, ...unusable }), ...changes };
+
+    expect((await deliver(copy, signed)).event?.id).toBe(BODY_HASH);
+    expect((await deliver(aCustomPreset(copy), signed)).event?.id).toBe(BODY_HASH);
+  });
+
+  it('lets the id function see a header that a copy of the preset lists in lower case', async () => {
+    const copy = { ...aCustomPreset({ headers: ['X-Shop'] }), headers: ['x-shop'] };
+    const id = ({ headers }: { headers: Record<string, string> }) => `${headers['x-shop']}`;
+
+    expect((await deliver(copy, signed, BODY, { id })).event?.id).toBe('acme');
+  });
+
+  it('does not start to expose the header that a verifier may compare with the secret', async () => {
+    const scheme = { kind: 'code', requires: ['X-Token'], secret: TOKEN.secret, verify } as const;
+
+    const { event } = await deliver(aCustomPreset({ scheme, headers: ['X-Token'] }), { 'x-token': SECRET });
+
+    expect(event?.headers).toEqual({});
   });
 
   it('does not start to expose a credential that is listed in headers', async () => {
-    const provider = aCustomPreset({ scheme: { ...TOKEN, header: 'x-token' }, headers: ['X-Token', 'Cookie'] });
+    const provider = aCustomPreset({ scheme: { ...TOKEN, header: 'X-Token' }, headers: ['X-Token', 'Cookie'] });
 
     const { event } = await deliver(provider, { 'x-token': SECRET, cookie: 'a=b' });
 
