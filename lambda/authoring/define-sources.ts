@@ -208,6 +208,12 @@ function copyRule(rule: EventRule<never>): EventRule<never> {
   return { ...rule, ...Object.fromEntries(inherited) };
 }
 
+/** Whether the preset has an ID location, and names no fallback. `hmac()` parks equal entries of a batch in that case. */
+const expectsId = ({ requiresId, id, unnamed, parkEqualEntries }: AnyPreset): boolean =>
+  requiresId === true &&
+  id.length > 0 &&
+  (unnamed === undefined || (unnamed === 'occurrence' && parkEqualEntries === true));
+
 const rulesOf = (
   source: string,
   provider: AnyPreset,
@@ -222,7 +228,8 @@ const rulesOf = (
       const limited = limit === undefined ? given : { ...given, limit };
       const timed = retryFor === undefined ? limited : { ...limited, retryFor: given.retryFor ?? retryFor };
       const rule = senderOf(timed.handle)?.bind(timed, provider, onFailure) ?? timed;
-      const { version, requiresId } = provider;
+      const { version } = provider;
+      const requiresId = expectsId(provider);
       const inherited = { ...(version && { version }), ...(around && { around }), ...(strict && { strict }) };
       return [
         type,

@@ -104,7 +104,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
       parkEqualEntries: !isEntryId(fallback),
     }),
     ...(fallback === 'delivery' && { unnamed: fallback, parkEqualEntries: false }),
-    ...(!isFallback(fallback) && { requiresId: true }),
+    requiresId: !isFallback(fallback),
     commasInHeaders: true,
     type,
     defaultType: defaultType ?? (batch === undefined || type.length === 0 ? DEFAULT_TYPE : undefined),

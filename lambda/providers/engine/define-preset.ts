@@ -35,8 +35,7 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
 export function definePreset<AScheme extends Scheme | CodeScheme>(
   particulars: Particulars<AScheme>,
 ): ProviderPreset<AScheme> {
-  const { id, unnamed, requiresId = id.length > 0 && unnamed === undefined } = particulars;
-  const additions = { requiresId, [CONVERT_HEADERS]: withLowerCaseHeaders };
+  const additions = { requiresId: particulars.requiresId ?? true, [CONVERT_HEADERS]: withLowerCaseHeaders };
   return buildPreset({ ...particulars, ...additions });
 }
 

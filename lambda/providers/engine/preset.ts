@@ -82,9 +82,9 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
    */
   readonly unnamed?: 'body' | 'occurrence' | 'position' | 'delivery';
   /**
-   * Whether an event without an ID gets the warning `missing-id`.
+   * Whether an event without an ID gets the warning `missing-id`, if `id` has a location and `unnamed` is not set.
    *
-   * @default true in `definePreset` if `id` has a location and `unnamed` is not set
+   * @default true in `definePreset`
    */
   readonly requiresId?: boolean | undefined;
   /** Parks an entry without an ID as `ambiguous-id` if it equals one from a different batch. @default false */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   type AnyPreset,
+  definePreset,
   defineSources,
   type Handler,
   type HmacOptions,
@@ -109,6 +110,18 @@ describe('an event that lacks its configured ID', () => {
     ['no location is configured', preset({ id: 'body-hash' }), body],
     ['the list names its fallback', preset({ id: ['$.id', 'entry-hash'], batch: '$' }), [body]],
     ["the source's id function supplies one", preset({ id: '$.id' }), body, { id: () => 'own' }],
+    ['a copy of the preset sets unnamed', { ...preset({ id: '$.id' }), unnamed: 'delivery' }, body],
+    ['a copy of the preset has no location', { ...preset({ id: '$.id' }), id: [] }, body],
+    [
+      'definePreset adds unnamed',
+      definePreset({ ...preset({ id: '$.id' }), retryHorizonHours: 1, unnamed: 'body' }),
+      body,
+    ],
+    [
+      'definePreset copies a named fallback',
+      definePreset({ ...preset({ id: ['$.id', 'body-hash'] }), retryHorizonHours: 1 }),
+      body,
+    ],
     ['the preset is built in', stripe(), { type: 'invoice.paid' }],
   ])('has no warning if %s', async (_title, provider, sent, more) => {
     const [outcome] = await receive(provider, [sent], more);
