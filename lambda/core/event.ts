@@ -10,6 +10,8 @@ export interface InboundRequest {
   readonly tenantName?: string;
   /** The client's IP address, according to API Gateway. */
   readonly sender: string;
+  /** API Gateway's ID for the request. */
+  readonly requestId?: string;
   /** The raw query string, neither decoded nor sorted. */
   readonly query: string;
   /** Lower-case names; repeated headers joined with commas, as API Gateway joins them. */

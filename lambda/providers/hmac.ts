@@ -103,7 +103,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
       unnamed: fallback === 'batch-position' ? 'position' : 'occurrence',
       parkEqualEntries: !isEntryId(fallback),
     }),
-    ...(fallback === 'delivery' && { unnamed: fallback, parkEqualEntries: false }),
+    ...(fallback === 'delivery' && { unnamed: fallback, usesRequestId: true, parkEqualEntries: false }),
     requiresId: !isFallback(fallback),
     commasInHeaders: true,
     type,

@@ -33,6 +33,8 @@ export interface IdContext extends Pick<InboundEvent, 'headers' | 'receivedAt'> 
   readonly value: unknown;
   /** SHA-256 of the signed body, of the signed text, and of the signed text of the original request. Usually all equal. */
   readonly hashes: { readonly body: string; readonly signed: string; readonly original: string };
+  /** Distinguishes equal deliveries: the time of receipt, and with `usesRequestId` a hash of the request's ID. */
+  readonly receipt: string;
   /** Set for a delivery that an earlier release queued. Every ID that it may have had is then computed. */
   readonly isUpgrade: boolean;
   /** The number of entries seen so far with each content hash. Present only if the preset numbers identical entries. */
@@ -78,17 +80,20 @@ export function idsOf(context: IdContext, entry: Entry): Ids | Problem {
 }
 
 /** The ID of a batch as a whole, under which its unusable entries are parked. */
-export function batchId({ source, hashes, receivedAt }: IdContext): string {
+export function batchId({ source, hashes, receipt }: IdContext): string {
   const id = bodyEventId(hashes.signed, 'all');
-  return source.provider.unnamed === 'delivery' ? `${id}_${receivedAt}` : id;
+  return source.provider.unnamed === 'delivery' ? `${id}_${receipt}` : id;
 }
 
+/** Returns the {@link IdContext.receipt} in a {@link batchId}, if it has one. */
+export const receiptIn = (eventId: string): string | undefined => /^body_\w+_all_(\w+)$/.exec(eventId)?.[1];
+
 function hashId(context: IdContext, { body, itemIndex, occurredAt }: Entry): string | undefined {
-  const { source, hashes, receivedAt } = context;
+  const { source, hashes, receipt } = context;
   const { unnamed } = source.provider;
   if (itemIndex === undefined || unnamed === 'position' || unnamed === 'delivery') {
     const id = bodyEventId(hashes.original, itemIndex);
-    return unnamed === 'delivery' && occurredAt === undefined ? `${id}_${receivedAt}` : id;
+    return unnamed === 'delivery' && occurredAt === undefined ? `${id}_${receipt}` : id;
   }
   return contentId(context, body);
 }

@@ -60,6 +60,8 @@ export interface IdentifyOptions {
   readonly decoded?: Uint8Array | undefined;
   /** See {@link InboundEvent.queryHash}. */
   readonly queryHash?: string | undefined;
+  /** See {@link IdContext.receipt}. Set for a queued batch, whose request ID is not kept. */
+  readonly receipt?: string | undefined;
   /** See {@link IdContext.isUpgrade}. */
   readonly isUpgrade?: boolean;
 }
@@ -67,12 +69,12 @@ export interface IdentifyOptions {
 /** @param plainBytes The decompressed body. */
 export function identify(
   source: Source,
-  request: Pick<InboundRequest, 'headers' | 'body' | 'receivedAt'>,
+  request: Pick<InboundRequest, 'headers' | 'body' | 'receivedAt' | 'requestId'>,
   plainBytes: Uint8Array,
   options: IdentifyOptions = {},
 ): Identified {
   const { provider } = source;
-  const { headers: allHeaders, body: rawBody, receivedAt } = request;
+  const { headers: allHeaders, body: rawBody, receivedAt, requestId = '' } = request;
   const { decoded, queryHash } = options;
   const repeated = repeatedHeader(provider, allHeaders);
   const parsed: ParsedBody =
@@ -102,11 +104,13 @@ export function identify(
   const content = decoded ?? (provider.scheme.signs === 'inflated' ? plainBytes : undefined);
   const hashes = hashesOf(content === undefined ? bodyHash : sha256Hex(content), options);
   const value = parsed.kind === 'parsed' ? parsed.value : undefined;
+  const requestHash = provider.usesRequestId === true ? `_${sha256Hex(requestId).slice(0, 8)}` : '';
   const context = {
     source,
     headers,
     allHeaders,
     receivedAt,
+    receipt: options.receipt ?? `${receivedAt}${requestHash}`,
     value,
     hashes,
     isUpgrade: options.isUpgrade === true,

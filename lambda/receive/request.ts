@@ -17,6 +17,7 @@ export function readRequest(event: unknown, receivedAt: EpochMs): InboundRequest
     method: text(http['method']).toUpperCase(),
     ...addressOf(event),
     sender: text(http['sourceIp']),
+    requestId: text(context['requestId']),
     query: text(event['rawQueryString']),
     headers: lowerCase(isRecord(event['headers']) ? event['headers'] : {}),
     body: bodyBytes(event),

@@ -13,6 +13,7 @@ import type { BodyStore } from '../core/ports.ts';
 import { type Envelope, fromEnvelope, isStored, type UnpackedBody, unpackBody } from '../core/queue/envelope.ts';
 import { encodedType } from '../core/queue/envelope-codec.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
+import { receiptIn } from '../receive/event-id.ts';
 import { type IdentifiedDelivery, identify } from '../receive/identify.ts';
 import { inflate } from '../receive/inflate.ts';
 import { parseBody } from '../receive/parse-body.ts';
@@ -124,7 +125,7 @@ function tryClone(item: unknown): unknown {
 
 /**
  * Computes the same IDs as when the delivery was received. The envelope keeps the headers that they depend on. It does
- * not keep the URL, so the hash of a signed URL is taken from the envelope's event ID.
+ * not keep the URL or the request's ID, so their hashes are taken from the envelope's event ID.
  */
 function identifyAgain(
   source: Source,
@@ -137,7 +138,8 @@ function identifyAgain(
     contentEncoding === undefined ? {} : { 'content-encoding': contentEncoding };
   const request = { headers: { ...headers, ...encoding }, body: rawBody, receivedAt };
   const signedHash = hashesUrl(source) ? /^body_([0-9a-f]{64})/.exec(envelope.eventId)?.[1] : undefined;
-  const identified = identify(source, request, plainBytes, { signedHash, isUpgrade, decoded, queryHash });
+  const receipt = receiptIn(envelope.eventId);
+  const identified = identify(source, request, plainBytes, { signedHash, receipt, isUpgrade, decoded, queryHash });
   return identified.kind === 'identified' ? identified : { kind: 'malformed' };
 }
 

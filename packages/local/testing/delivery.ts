@@ -59,6 +59,7 @@ export function buildRequest(
   options: TestSendOptions,
   now: EpochMs,
   defaultId: string = randomUUID(),
+  requestId = '',
 ): object {
   validateSendOptions(options);
   const { name, provider } = source;
@@ -76,7 +77,7 @@ export function buildRequest(
   }
   return {
     version: '2.0',
-    requestContext: { http: { method: 'POST' } },
+    requestContext: { http: { method: 'POST' }, requestId },
     pathParameters: { source: name, tenant },
     ...(tenant !== undefined && { routeKey: `ANY /${name}/{tenant}` }),
     rawQueryString: options.query ?? '',

@@ -2,7 +2,7 @@ import type { GetItemCommandOutput } from '@aws-sdk/client-dynamodb';
 import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
 import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
 import type { Sources } from '../../../lambda/authoring/source.ts';
-import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts';
+import { parseJson } from '../../../lambda/core/encoding/json.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import { splitTenant, tenantFieldOf } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { decodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
@@ -46,7 +46,8 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
       const source = defined.get(name);
       if (source === undefined) throw unknownName('source', name, [...sources.keys()]);
       const recorder = beginCall();
-      const response = await receive(buildRequest(source, body, sendOptions, clock.now(), defaultId), recorder);
+      const request = buildRequest(source, body, sendOptions, clock.now(), defaultId, `request-${++requests}`);
+      const response = await receive(request, recorder);
       if (response.statusCode === 400 && 'verifyAsync' in source.provider.scheme) {
         throw new UserError(
           `send: ${recorder.summary().reason}. testReceiver does not run the verifier of ${name}. ` +
@@ -78,7 +79,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   });
   const environment = await openProcessEnvironment(store, options);
   const restores = [environment.close];
-  const sentAtMs = new Map<string, number>();
+  let requests = 0;
   let isClosed = false;
 
   async function close(): Promise<void> {
@@ -118,15 +119,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
     outcomes,
     messages,
     published,
-    async send(name, body, sendOptions = {}) {
-      if (defined.get(name)?.provider.unnamed === 'delivery') {
-        // Such an ID includes the time of receipt, so equal deliveries must not arrive while the clock stands still.
-        const delivery = stringifyJson([name, body]);
-        if (sentAtMs.get(delivery) === clock.now()) clock.reach(clock.now() + 1);
-        sentAtMs.set(delivery, clock.now());
-      }
-      return control.send(name, body, sendOptions);
-    },
+    send: (name, body, sendOptions = {}) => control.send(name, body, sendOptions),
     drain: () => runUntil(Number.POSITIVE_INFINITY),
     async advance(ms) {
       if (!Number.isFinite(ms) || ms < 0) throw new UserError('advance: expected a number of milliseconds, 0 or more.');

@@ -3,12 +3,14 @@ import {
   type AnyPreset,
   definePreset,
   defineSources,
+  dropbox,
   type Handler,
   type HmacOptions,
   hmac,
   stripe,
 } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
+import { createReceiver } from '../../support/receiver.ts';
 
 const preset = (options: Pick<HmacOptions, 'id'> & Partial<HmacOptions>) =>
   hmac({ header: 'x-signature', redelivers: true, ...options });
@@ -22,6 +24,12 @@ async function receive(provider: AnyPreset, bodies: readonly unknown[], more: ob
   return receiver.outcomes.filter(({ outcome }) => outcome !== 'queued');
 }
 
+/** A delivery with API Gateway's ID for its request. */
+const from = (requestId: string, body: string) => ({
+  body,
+  event: { requestContext: { http: { method: 'POST' }, requestId } },
+});
+
 const outcomesOf = async (...given: Parameters<typeof receive>) =>
   (await receive(...given)).map(({ outcome }) => outcome);
 
@@ -30,6 +38,31 @@ describe("hmac({ id: 'delivery' })", () => {
     const provider = preset({ id: 'delivery', body: 'json-or-form' });
 
     expect(await outcomesOf(provider, ['id=tr_abc123', 'id=tr_abc123'])).toEqual(['processed', 'processed']);
+  });
+
+  it('applies equal deliveries that arrive in the same millisecond', async () => {
+    const sources = defineSources({ shop: { provider: preset({ id: 'delivery' }), on } });
+    const receiver = await createReceiver(sources, { shop: ['a secret, long enough'] });
+
+    for (const requestId of ['JKJaXmPLvHcESHA=', 'JKJaXmPLvHcESHB='])
+      await receiver.sendSigned('shop', from(requestId, '{}'));
+
+    expect(receiver.outcomes.map(({ kind }) => kind)).toEqual(['processed', 'processed']);
+  });
+
+  it('applies an entry once if its batch is split again by a redrive', async () => {
+    const provider = preset({ id: 'delivery', batch: '$', type: '$.type' });
+    const receiver = await createReceiver(defineSources({ shop: { provider, on } }), {
+      shop: ['a secret, long enough'],
+    });
+
+    await receiver.sendSigned('shop', from('JKJaXmPLvHcESHA=', '[{"type":"paid"},{}]'));
+    await receiver.workAll();
+    receiver.redrive();
+    await receiver.workAll();
+
+    const ofEntry = receiver.finalOutcomes().filter(({ eventId }) => !eventId.includes('_all_'));
+    expect(ofEntry.map(({ kind }) => kind)).toEqual(['processed', 'duplicate']);
   });
 
   it('applies a write once for equal deliveries if alsoOnce guards it', async () => {
@@ -64,6 +97,17 @@ describe("hmac({ id: 'delivery' })", () => {
       "cannot use eventTime with id 'delivery'",
     );
   });
+});
+
+it("testReceiver's clock and IDs for dropbox() are those of 0.4.0", async () => {
+  const sources = defineSources({ shop: { provider: dropbox(), on } });
+  await using receiver = await testReceiver({ sources, now: new Date(1_800_000_000_000) });
+
+  await receiver.send('shop', {});
+  await receiver.send('shop', {});
+
+  const id = expect.stringMatching(/^body_[0-9a-f]{64}_1800000000000$/);
+  expect(receiver.outcomes).toMatchObject([{ id }, { id, outcome: 'duplicate' }]);
 });
 
 describe('an ID that is joined from the fields that a retry keeps', () => {
