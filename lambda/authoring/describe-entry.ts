@@ -4,7 +4,7 @@ import type { Source, Sources } from './define-sources.ts';
 import { describeTables, type TableDefinitions } from './define-tables.ts';
 import { type Forwarding, forwardingOf } from './forwarding.ts';
 import type { Consumer } from './once-consumer.ts';
-import { presetProblems } from './preset-problems.ts';
+import { presetProblems, whyUnanswerable } from './preset-problems.ts';
 import { publishedBy } from './publishing.ts';
 import { allRulesOf } from './repairs.ts';
 import { longestRetryFor } from './retry-for.ts';
@@ -94,6 +94,8 @@ export function describeEntry(exports: Readonly<Record<string, unknown>>): Entry
   if (consumer !== undefined && !isConsumer(consumer)) {
     return { problem: 'must export `consumer` made by onceConsumer(...), or none' };
   }
+  const unanswerable = [...sources.values()].flatMap(whyUnanswerable);
+  if (unanswerable.length > 0) return { problem: `cannot be used: ${unanswerable.join('; ')}` };
   return {
     sources: describeSources(sources),
     consumer: consumer !== undefined,

@@ -50,6 +50,15 @@ function signatureProblems({ header, field, format, signed, idHeader, timestamp 
   ]);
 }
 
+/** Explains why a URL check would never be answered. Synthesis fails for it, because no earlier release has such a check. */
+export function whyUnanswerable({ name, provider: { handshake = [] } }: Source): readonly string[] {
+  return handshake.flatMap((check) =>
+    check.kind === 'echo-header' && (hasCapitals(check.header) || !check.header.includes('challenge'))
+      ? `source ${JSON.stringify(name)}: the URL check cannot echo ${check.header}. The header's name must be lower case and contain "challenge", so that no credential is revealed`
+      : [],
+  );
+}
+
 /** Describes each problem of the source's preset, in whole sentences. */
 export function presetProblems({ provider }: Source): readonly string[] {
   const { scheme, body, id, type, defaultType, classify, batch, headers } = provider;
@@ -66,10 +75,6 @@ export function presetProblems({ provider }: Source): readonly string[] {
       [
         unmatched.length > 0,
         `No header matches ${unmatched.join(', ')}. Use lower case, but never list a credential. ${retries}`,
-      ],
-      [
-        (provider.handshake ?? []).some((check) => check.kind === 'echo-header' && !check.header.includes('challenge')),
-        'The URL check is never answered: the name of an echoed header must contain "challenge".',
       ],
       [
         needsType && type.length === 0,

@@ -53,7 +53,7 @@ export function respondToUnsigned(source: Source, request: InboundRequest): Hand
 
 function echoHeader({ provider }: Source, { method, headers }: InboundRequest): HandshakeOutcome | undefined {
   for (const one of provider.handshake ?? []) {
-    // Synthesis only warns about another name, so it is checked here.
+    // Synthesis rejects another name. This check keeps credentials safe even without it.
     if (method !== 'GET' || one.kind !== 'echo-header' || !one.header.includes('challenge')) continue;
     const challenge = headers[one.header];
     if (challenge === undefined) continue;

@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { describeSources } from '../../../lambda/authoring/describe-entry.ts';
+import { describeEntry, describeSources } from '../../../lambda/authoring/describe-entry.ts';
 import { presetProblems } from '../../../lambda/authoring/preset-problems.ts';
 import {
   type AnyPreset,
@@ -9,6 +9,7 @@ import {
   type Handler,
   hmacScheme,
   type Scheme,
+  stripe,
 } from '../../../lambda/oncehook.ts';
 import { MAX_UNVERIFIED_BYTES } from '../../../lambda/providers/engine/unverified-body.ts';
 import { T0 } from '../../support/manual-clock.ts';
@@ -181,12 +182,29 @@ describe('a preset that cannot work', () => {
   it.each<[Partial<Parameters<typeof definePreset>[0]>, string]>([
     [{ type: [] }, 'no event has a type'],
     [{ id: [{ header: 'x-id:' }] }, '"x-id:" is not a valid header name'],
-    [{ handshake: [{ kind: 'echo-header', header: 'X-Nonce' as never, field: 'a' }] }, 'must contain "challenge"'],
     [{ body: 'text', defaultType: 'event' }, "a 'text' body has no fields"],
     [{ batch: [], id: [[{ header: 'x-id' }, { json: ['n'] }]] }, 'Add x-id to headers'],
     [{ unnamed: 'delivery', id: [], eventTime: { from: { header: 'x-t' }, unit: 's' } }, 'Remove eventTime'],
   ])('loads with %j, and reports: %s', (changes, why) => {
     expect(problemsOf(aCustomPreset(changes))).toEqual([expect.stringContaining(why)]);
+  });
+});
+
+describe('a URL check that echoes a header', () => {
+  const echoing = (header: string) => [{ kind: 'echo-header', header: header as never, field: 'a' }] as const;
+  const describeWith = (provider: AnyPreset) => describeEntry({ sources: defineSources({ shop: { provider, on } }) });
+
+  it.each([
+    ['lacks "challenge"', aCustomPreset({ handshake: echoing('x-nonce') })],
+    ['keeps its capitals', { ...stripe(), handshake: echoing('X-challenge') }],
+  ])('fails synthesis if the name %s', (_title, provider) => {
+    expect(describeWith(provider)).toEqual({
+      problem: expect.stringMatching(/"shop".*lower case and contain "challenge"/),
+    });
+  });
+
+  it('accepts capitals in definePreset', () => {
+    expect(describeWith(aCustomPreset({ handshake: echoing('X-Challenge') }))).toHaveProperty('sources');
   });
 });
 
