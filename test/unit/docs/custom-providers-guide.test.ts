@@ -43,6 +43,18 @@ it('the Telegram example applies each update once, and rejects another token', a
   expect(types).toEqual(['message', 'callback_query']);
 });
 
+it('the Mercado Pago example gives the handler only the resource ID that was signed', async () => {
+  const { post, types } = await receiverOf(presetOf('mercadoPago'), [TOKEN]);
+  const headers = {
+    'x-request-id': 'r1',
+    'x-signature': 'ts=1796083200,v1=49762d24442f95013218ff2bf609344fa82a636747a3d60fd679f4f8a1f13d27',
+  };
+
+  expect(await post('{"type":"payment","data":{"id":"123"}}', headers)).toBe(200);
+  expect(await post('{"type":"payment","data":{"id":"123","id":"9"}}', headers)).toBe(401);
+  expect(types).toEqual(['payment']);
+});
+
 describe('the Wise example', () => {
   const KEY = `-----BEGIN PUBLIC KEY-----
 MIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEAu3m/yz1aUc9Gb2Sc9ORP
