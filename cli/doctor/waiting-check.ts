@@ -1,6 +1,7 @@
 import { METRICS } from '../../lambda/contract.ts';
 import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { LONGEST_SLOT_WAIT } from '../../lambda/core/queue/wait-state.ts';
 import { originalSource, STOPPED } from '../../lambda/core/repair.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
@@ -41,14 +42,15 @@ export async function checkWaiting(
     services.inbox.slotWaits(now),
     sampleHeld(services),
   ]);
-  const waitingOf = groupBy(sample, (event) => summaryOf(event).source);
+  // The backlog and the metrics count the tenants of a source together.
+  const waitingOf = groupBy(sample, (event) => withoutTenant(summaryOf(event).source));
   // Parked events are checked too, because a handler that throws `Permanent` for every event leaves no event waiting.
   const parked = rows.flatMap((listed) =>
     listed.kind === 'row' && listed.record.row.status === 'parked' ? [listed.record] : [],
   );
   const parkedOf = groupBy(
     parked.filter((each) => !isStoppedRepair(each)),
-    ({ row }) => row.source,
+    ({ row }) => withoutTenant(row.source),
   );
 
   const findings: Finding[] = [];
@@ -83,7 +85,7 @@ const isStoppedRepair = ({ lastError }: InboxRecord): boolean => lastError?.name
 /** An operator stopped these repairs, so they are no outage. They remain to be discarded or redriven. */
 function checkStopped(parked: readonly InboxRecord[]): readonly Finding[] {
   const stopped = parked.filter((each) => isStoppedRepair(each) && each.row.discard?.isCurrent !== true);
-  return [...groupBy(stopped, ({ row }) => row.source)].map(([source, { length }]) => {
+  return [...groupBy(stopped, ({ row }) => withoutTenant(row.source))].map(([source, { length }]) => {
     const discard = suggestInResult(`dlq discard --source ${source} --because stopped --reason TEXT`);
     return warn(
       `stopped ${source}`,

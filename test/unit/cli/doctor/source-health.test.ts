@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { epochMs, hours, seconds } from '../../../../lambda/core/time.ts';
-import { defineSources, hmac, RetryLater } from '../../../../lambda/oncehook.ts';
+import { defineSources, type Handler, hmac, Permanent, RetryLater } from '../../../../lambda/oncehook.ts';
 import { aHistory } from '../../history/a-history.ts';
+import { aTenantLedger, failing } from '../../history/a-tenant-ledger.ts';
 import { SHOP } from '../../receive/a-receiver.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 
@@ -144,6 +145,32 @@ describe.each([
       { waiting: { sources: [{ count: 2, isCapped: false, latestError: { eventId: 'e1' } }] } },
     ]);
     expect(await h.json('stats --source queued')).toMatchObject([{ waiting: { sources: [] } }]);
+  });
+});
+
+describe('doctor, for the events of tenants,', () => {
+  async function findingsFor(paid: Handler, tenants: readonly string[], processed: readonly number[]) {
+    const h = await aTenantLedger();
+    h.release('down', { on: { paid } });
+    for (const [n, tenant] of tenants.entries()) await h.payFor(tenant, `e${n}`);
+    const metrics = await h.deployment.metrics();
+    h.deployment.metrics = async () => ({
+      ...metrics,
+      read: async (queries, source) =>
+        queries.map(({ name }) => (`${source} ${name}` === 'ledger Processed' ? processed : [])),
+    });
+    const findings = await h.json('doctor --no-probes');
+    return findings.flatMap(({ check, verdict }) => (/^events of/.test(check) ? `${verdict} ${check}` : []));
+  }
+  const broken = () => Promise.reject(new Permanent('no such plan'));
+
+  it.each([
+    ['fails if all fail', failing, ['a', 'b', 'c'], [], ['fail events of ledger']],
+    ['warns if some fail', failing, ['a', 'a', 'a'], [1], ['warn events of ledger']],
+    ['fails if all are parked', broken, ['a', 'b', 'c'], [], ['fail events of ledger']],
+    ['passes if only those of one tenant are parked', broken, ['a', 'a', 'a'], [1], []],
+  ])('%s', async (_name, paid, tenants, processed, expected) => {
+    expect(await findingsFor(paid, tenants, processed)).toEqual(expected);
   });
 });
 
