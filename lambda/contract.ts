@@ -9,6 +9,9 @@ export { SELF_TEST_SOURCE } from './core/self-test.ts';
 /** The key in a template's metadata for the DynamoDB actions that a receiver may use on each of the user's tables. */
 export const tableActionsKey = (receiver: string): string => `Oncehook${receiver}TableActions`;
 
+/** The stack output that names the sources with `findTenant`, separated by commas. It is absent if there are none. */
+export const TENANTS_OUTPUT = 'SourcesWithTenants';
+
 /**
  * The stack output that lists the targets of `publish` as JSON, by name. It is absent without targets. `hasKey` says that
  * the functions were granted the queue's KMS key.

@@ -19,8 +19,9 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  */
 export async function openDeployment(target: DeploymentTarget) {
   const isLocal = target.kind === 'local';
+  const discovered = await discover(target);
   const { resources, sourceNames, accountId, createdAt, updatedAt, targets, readSources, readFunctionNames } =
-    await discover(target);
+    discovered;
 
   const dynamodb = once(async () => {
     const { DynamoDBClient } = await import('@aws-sdk/client-dynamodb');
@@ -46,6 +47,8 @@ export async function openDeployment(target: DeploymentTarget) {
     ...(accountId !== undefined && { accountId }),
     metricNamespace: resources.metricNamespace,
     sourceNames,
+    /** The names of the sources with `findTenant`. Unlike their definitions, they are always available. */
+    sourcesWithTenants: discovered.sourcesWithTenants,
     /** When the stack was created. Unknown for the local emulator. */
     createdAt,
     ...(updatedAt !== undefined && { updatedAt }),

@@ -1,6 +1,6 @@
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
-import { decodeSource, snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
-import { TARGETS_OUTPUT, type TargetsOutput } from '../../lambda/contract.ts';
+import { decodeSource, snapshotsKey, tenantSnapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
+import { TARGETS_OUTPUT, type TargetsOutput, TENANTS_OUTPUT } from '../../lambda/contract.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
@@ -9,6 +9,7 @@ import { type Resources, receiverOf, resourcesOfLocal, resourcesOfStack, webhook
 interface Discovered {
   readonly resources: Resources;
   readonly sourceNames: readonly string[];
+  readonly sourcesWithTenants: readonly string[];
   readonly accountId?: string | undefined;
   readonly createdAt: EpochMs | undefined;
   readonly updatedAt?: EpochMs | undefined;
@@ -24,11 +25,15 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
   if (target.kind === 'local') {
     const { state } = target;
     const sources = decodeSources(valueAt(state, ['sourceSnapshots']));
+    const sourcesWithTenants = [...(sources?.values() ?? [])].flatMap(({ name, findTenant }) =>
+      findTenant === undefined ? [] : name,
+    );
     // A source with tenants has no secret.
-    const names = new Set([...Object.keys(state.secrets), ...(sources?.keys() ?? [])]);
+    const names = new Set([...Object.keys(state.secrets), ...sourcesWithTenants]);
     return {
       resources: resourcesOfLocal(state),
       sourceNames: [...names].filter((name) => !name.includes(':')),
+      sourcesWithTenants,
       createdAt: undefined,
       targets: {},
       readSources: async () => sources,
@@ -50,11 +55,16 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
   return {
     resources: resourcesOfStack(target.stack, outputs, receiver),
     sourceNames: webhookUrlsOf(outputs, receiver).map((url) => url.slice(url.lastIndexOf('/') + 1)),
+    sourcesWithTenants: outputs[`${receiver}${TENANTS_OUTPUT}`]?.split(',') ?? [],
     accountId,
     createdAt,
     updatedAt,
     targets: JSON.parse(outputs[`${receiver}${TARGETS_OUTPUT}`] ?? '{}'),
-    readSources: async () => decodeSources(valueAt(await readMetadata(), [snapshotsKey(receiver)])),
+    async readSources() {
+      const metadata = await readMetadata();
+      const lists = [snapshotsKey, tenantSnapshotsKey].map((keyOf) => valueAt(metadata, [keyOf(receiver)]));
+      return lists.some(Array.isArray) ? decodeSources(lists.filter(Array.isArray).flat()) : undefined;
+    },
     readFunctionNames: async () => outputs[`${receiver}FunctionNames`],
   };
 }

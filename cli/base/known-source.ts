@@ -30,6 +30,23 @@ export function requireSourceName(
 /** Describes a valid tenant ID in an error message. */
 export const TENANT_ID = 'a tenant ID of 1 to 100 letters, digits, dots, hyphens and underscores';
 
+interface SourceNames {
+  readonly sourceNames: readonly string[];
+  readonly sourcesWithTenants: readonly string[];
+}
+
+/** Whether a source, or the source of a repair, has tenants. */
+export const hasTenants = ({ sourcesWithTenants }: SourceNames, name: string): boolean =>
+  sourcesWithTenants.includes(originalSource(name));
+
+/** Whether a source, or a shared prefix such as `scope:orders`, names no tenant although tenants have keys under it. */
+export function mayLackTenant(deployment: SourceNames, prefix: string): boolean {
+  if (splitTenant(prefix).tenant !== undefined) return false;
+  return deployment.sourceNames.includes(prefix)
+    ? hasTenants(deployment, prefix)
+    : deployment.sourcesWithTenants.length > 0;
+}
+
 /** Like {@link requireSourceName}, for a command that needs a source with a webhook URL. */
 export function requireWebhookSource(deployment: { readonly sourceNames: readonly string[] }, name: string): void {
   if (!deployment.sourceNames.includes(name)) throw unknownSource(deployment.sourceNames);

@@ -1,6 +1,6 @@
 import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { requireSourceName } from '../base/known-source.ts';
+import { hasTenants, requireSourceName } from '../base/known-source.ts';
 import { withoutResidue } from '../base/pasted-text.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
@@ -14,7 +14,6 @@ import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
 import { resolveType } from '../records/resolve-type.ts';
 import { matches } from '../records/search-history.ts';
 import { findEvent } from '../records/show-event.ts';
-import { deployedSources, hasTenants } from '../toolkit/deployed-sources.ts';
 
 const PAGE_SIZE = 50;
 
@@ -50,8 +49,8 @@ export async function searchEvents(
   ]);
   const isUnmatched =
     (filter.cursor ?? tagged?.cursor ?? tagged?.events[0]) === undefined && !found.some((event) => event !== undefined);
-  const definitions = await deployedSources(services.deployment);
-  const spansTenants = (tenant ?? filter.cursor) === undefined && sources.some((name) => hasTenants(definitions, name));
+  const spansTenants =
+    (tenant ?? filter.cursor) === undefined && sources.some((name) => hasTenants(services.deployment, name));
   let mayMissTenants = false;
   if (isUnmatched || spansTenants) {
     const parts = await findByIdPart(services, withoutResidue(q), { ...filter, maxPages: MAX_KEY_PAGES });

@@ -17,10 +17,15 @@ import { describeMistake, describeProblem } from '../toolkit/new-secret.ts';
 import { type Finding, fail, ok, runCheck, skip, warn } from './check.ts';
 
 /** Each source needs a usable signing secret. Findings never include any part of one. */
-export const checkSecrets = (lists: SecretLists, names: readonly string[], sources: Sources): readonly Finding[] =>
+export const checkSecrets = (
+  lists: SecretLists,
+  names: readonly string[],
+  sources: Sources,
+  withTenants: readonly string[],
+): readonly Finding[] =>
   names.map((name) => {
     const check = `secret of ${name}`;
-    if (sources.get(name)?.findTenant !== undefined)
+    if (withTenants.includes(name))
       return skip(check, "not checked: findTenant reads each tenant's secrets from your own store");
     const secrets = secretsOf(lists, name);
     const fix = `Run: ${suggestInResult('secret set', name)}`;

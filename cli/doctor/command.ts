@@ -76,7 +76,7 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
   if (deep) {
     const { selfTest } = await import('./deep/self-test.ts');
     await context.untilInterrupted((interruption) =>
-      report(selfTest({ ...context, deployment, sources, interruption }, target)),
+      report(selfTest({ ...context, deployment, interruption }, target)),
     );
   }
   terminal.note(`${counts.ok} ok, ${counts.warn} warn, ${counts.fail} fail`);

@@ -44,7 +44,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   let lists: SecretLists = {};
   yield await runCheck('secrets', async () => {
     lists = decodeSecretLists(await (await deployment.secrets()).read());
-    return checkSecrets(lists, names, sources);
+    return checkSecrets(lists, names, sources, deployment.sourcesWithTenants);
   });
   yield await runCheck('API keys', () => checkApiKeys(deployment, sources));
   yield await runCheck('mappings', async () =>
@@ -56,7 +56,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   const since = once(() => recentStart(deployment, clock.now()));
   yield await runCheck(
     'wrong signatures',
-    (check) => unlessUnreported(deployment, checkSignatures(check, deployment, sources, clock.now(), since)),
+    (check) => unlessUnreported(deployment, checkSignatures(check, deployment, clock.now(), since)),
     warn,
   );
   yield await runCheck(

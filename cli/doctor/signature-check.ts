@@ -1,10 +1,8 @@
-import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { METRICS } from '../../lambda/contract.ts';
 import { type EpochMs, epochMs, hours, toIso } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { DataPoint } from '../aws/metrics.ts';
 import { suggestInResult } from '../base/suggest.ts';
-import { hasTenants } from '../toolkit/deployed-sources.ts';
 import { type Finding, fail, ok, skip, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod } from './recent-period.ts';
 
@@ -21,15 +19,14 @@ const QUERIES = [METRICS.wrongSignature, METRICS.received].map((name) => ({ name
  */
 export async function checkSignatures(
   check: string,
-  deployment: Pick<Deployment, 'metrics' | 'sourceNames' | 'isLocal'>,
-  sources: Sources,
+  deployment: Pick<Deployment, 'metrics' | 'sourceNames' | 'sourcesWithTenants' | 'isLocal'>,
   now: EpochMs,
   recentStart: () => Promise<EpochMs>,
 ): Promise<readonly Finding[]> {
   const metrics = await deployment.metrics();
   const period = metricPeriod(deployment, now - hours(LOOKBACK_HOURS), now);
   const findings: Finding[] = [];
-  const withTenants = deployment.sourceNames.filter((name) => hasTenants(sources, name));
+  const withTenants = deployment.sourcesWithTenants;
   const others = deployment.sourceNames.filter((name) => !withTenants.includes(name));
   for (const source of others) {
     const [wrong = [], verified = []] = await metrics.readSeries(QUERIES, source, period);

@@ -1,8 +1,10 @@
 /** Runs `events repair`. */
+
 import type { Sources } from '../../lambda/authoring/source.ts';
 import { forTenant, tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { hasTenants } from '../base/known-source.ts';
 import { printable } from '../base/printable.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
@@ -13,7 +15,7 @@ import { repairSourcesOf } from '../records/find-repairs.ts';
 import { countOf, nameOf } from '../records/report.ts';
 import type { EventFilter } from '../records/search-history.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { hasTenants, NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
+import { NO_DEFINITIONS } from '../toolkit/deployed-sources.ts';
 import { type BulkPlan, selectionOf } from './bulk.ts';
 import { hasFilter } from './filter-options.ts';
 import { createQueueRepair, type Repair, type Repairable } from './repair.ts';
@@ -66,7 +68,7 @@ async function queueRepairs(
     if (!(await isSettled(services, forTenant(earlier, filter.tenant), context.terminal))) return EXIT.unexpected;
   }
 
-  const named = await findNamed(services, ids, filter, opened.sources);
+  const named = await findNamed(services, ids, filter);
   // Named events have at most one tenant, which their source may have given.
   const tenant = filter.tenant ?? tenantOfKey(named[0]?.record.key ?? '');
   const selection = isNamed
@@ -140,10 +142,9 @@ async function findNamed(
   services: HistoryServices,
   words: readonly string[],
   { source: given, tenant }: EventFilter,
-  sources: Sources | undefined,
 ): Promise<readonly RecordedEvent[]> {
   const [first = '', ...rest] = words;
-  const plain = hasTenants(sources, withoutTenant(first)) ? withoutTenant(first) : first;
+  const plain = hasTenants(services.deployment, withoutTenant(first)) ? withoutTenant(first) : first;
   const hasSource =
     rest.length > 0 && (given === undefined ? services.deployment.sourceNames : [given]).includes(plain);
   const source = hasSource ? first : given;

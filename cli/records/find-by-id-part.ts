@@ -2,14 +2,16 @@
  * Finds events by one part of their composite event ID, typically the ID that the provider shows, or by their ID
  * without their tenant. Neither is indexed, so the search reads the keys in history's time index, or scans the inbox if history is off.
  */
+
 import { HISTORY } from '../../lambda/contract.ts';
 import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/core/history/timeline.ts';
 import { inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { hasIdPart } from '../../lambda/providers/engine/event-id.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
+import { hasTenants } from '../base/known-source.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
-import { deployedSources, hasTenants } from '../toolkit/deployed-sources.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
 import type { EventServices } from './event-services.ts';
 import { splitKey } from './event-summary.ts';
 import { mayHaveCompositeIds } from './find-event.ts';
@@ -57,7 +59,7 @@ export async function findByIdPart(
   const isComposite = (name: string): boolean =>
     deployment.sourceNames.includes(name) && mayHaveCompositeIds(definitions?.get(name));
   const sources = (only === undefined ? deployment.sourceNames : [only]).filter(
-    (name) => isComposite(name) || (tenant === undefined && hasTenants(definitions, name)),
+    (name) => isComposite(name) || (tenant === undefined && hasTenants(deployment, name)),
   );
   const wholeIds = [part, inboxEventId(part)];
   function isMatch(key: string): boolean {

@@ -7,11 +7,11 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { requireSourceName } from '../base/known-source.ts';
+import { hasTenants, mayLackTenant, requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
-import { deployedSources, hasTenants, mayLackTenant } from '../toolkit/deployed-sources.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
 import { listInbox } from './list-rows.ts';
 
 /**
@@ -32,7 +32,7 @@ export const isOwnSource = (name: string): boolean =>
  * @throws UserError if no row or several rows match, or if the source is unknown.
  */
 export async function findEvent(
-  deployment: Pick<Deployment, 'inbox' | 'sources' | 'sourceNames'>,
+  deployment: Pick<Deployment, 'inbox' | 'sources' | 'sourceNames' | 'sourcesWithTenants'>,
   source: string,
   eventId: string,
   agreeToScan: (why: string) => Promise<void>,
@@ -46,19 +46,18 @@ export async function findEvent(
   if (!isOwnSource(source)) requireSourceName(deployment, source);
   const advice = pastedIdAdvice(eventId);
   const isSearched = advice === undefined && !isOwnSource(source);
-  const definitions = isSearched ? await deployedSources(deployment) : undefined;
-  if (hasTenants(definitions, source)) {
+  if (isSearched && hasTenants(deployment, source)) {
     const list = suggest(`inbox list --all --source ${shellWord(source)} --contains ${shellWord(eventId)}`);
     throw new UserError(`${source} has tenants, so add --tenant. To see which have this ID, run: ${list}`);
   }
-  if (isSearched && mayHaveCompositeIds(definitions?.get(withoutTenant(source)))) {
+  if (isSearched && mayHaveCompositeIds((await deployedSources(deployment))?.get(withoutTenant(source)))) {
     const found = await findOne(inbox, source, eventId, false);
     if (found !== undefined) return found;
     await agreeToScan(`No event has the ID ${printable(eventId)}. A table scan can find IDs that contain it.`);
     const finished = await findOne(inbox, source, eventId, true);
     if (finished !== undefined) return finished;
   }
-  if (source.startsWith(ALSO_SOURCE) && (await mayLackTenant(deployment, source)))
+  if (source.startsWith(ALSO_SOURCE) && mayLackTenant(deployment, source))
     throw new UserError(
       `No name was found in ${source} without a tenant. ${advice ?? "For a tenant's name, add --tenant."}`,
     );

@@ -2,11 +2,12 @@
  * An ID never selects a tenant's event unless the tenant is named, even if only one tenant has that ID. The event that
  * the operator means may have expired, and another tenant can send the same ID at any time.
  */
+
 import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { hasTenants } from '../base/known-source.ts';
 import { printable } from '../base/printable.ts';
 import { PREVIEWED } from '../toolkit/bulk.ts';
-import { deployedSources, hasTenants } from '../toolkit/deployed-sources.ts';
 import type { EventServices } from './event-services.ts';
 import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
 import { nameOf } from './report.ts';
@@ -27,9 +28,8 @@ export async function refuseWithoutTenant(
   id: string,
   others: PartMatches['ids'] = [],
 ): Promise<void> {
-  const definitions = await deployedSources(services.deployment);
-  const names = source === undefined ? services.deployment.sourceNames : [source];
-  if (!names.some((name) => hasTenants(definitions, name))) return;
+  const { deployment } = services;
+  if (source === undefined ? deployment.sourcesWithTenants.length === 0 : !hasTenants(deployment, source)) return;
   const { ids, isComplete } = await findByIdPart(services, id, { source, maxPages: MAX_PAGES });
   refuseTenantMatches([...others, ...ids.filter(isOfTenant)], isComplete);
   if (source !== undefined)

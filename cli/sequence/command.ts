@@ -5,7 +5,7 @@ import { checksOrderAtCommit, hasCapability } from '../../lambda/core/inbox/stor
 import { forTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { requireSourceName } from '../base/known-source.ts';
+import { mayLackTenant, requireSourceName } from '../base/known-source.ts';
 import { printable } from '../base/printable.ts';
 import { splitSourceFilter, tenantFieldOf } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
@@ -18,7 +18,6 @@ import { describeSupersession, earlierRequestNotes, supersessionsOf } from '../r
 import type { AuditOptions } from '../toolkit/audit-options.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { mayLackTenant } from '../toolkit/deployed-sources.ts';
 import { openTarget, type TargetOptions, tenantOption, withTargetOptions } from '../toolkit/options.ts';
 import { planReset, requireNoLock, resetSequence } from './reset.ts';
 
@@ -81,9 +80,7 @@ async function show(
   if (!/^(scope|also):/.test(source)) requireSourceName(deployment, source);
   const key = sequenceKey(source, resource);
   const row = await (await deployment.sequences()).read(key);
-  const hint = (await mayLackTenant(deployment, source))
-    ? ['Each tenant has its own sequence. To see one, add --tenant.']
-    : [];
+  const hint = mayLackTenant(deployment, source) ? ['Each tenant has its own sequence. To see one, add --tenant.'] : [];
   if (row === undefined)
     throw new UserError([`DynamoDB has no sequence ${printable(key)}.`, ...hint, IN_SQL].join(' '));
   const { sequence, resets = [] } = row;

@@ -2,10 +2,7 @@
  * Source definitions for operator commands. They come from the deployment. The application is loaded only for what the deployment
  * cannot supply: functions, sources that are not deployed yet, and the sources of an earlier release.
  */
-
 import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
-import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
-import { originalSource } from '../../lambda/core/repair.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isExpectedError } from '../base/expected-error.ts';
@@ -18,18 +15,6 @@ type Application = Pick<Context, 'loadSources'>;
 /** `undefined` if the stack has no snapshots or the operator may not read them. */
 export const deployedSources = (deployment: Deployed): Promise<Sources | undefined> =>
   deployment.sources().catch(unavailable);
-
-/** Whether a source, or the source of a repair, has tenants. False if the definitions are unavailable. */
-export const hasTenants = (sources: Sources | undefined, name: string): boolean =>
-  sources?.get(originalSource(name))?.findTenant !== undefined;
-
-/** Whether a source, or a shared prefix such as `scope:orders`, names no tenant although tenants have keys under it. */
-export async function mayLackTenant(deployment: Deployed, prefix: string): Promise<boolean> {
-  if (splitTenant(prefix).tenant !== undefined) return false;
-  const sources = await deployedSources(deployment);
-  const names = deployment.sourceNames.includes(prefix) ? [prefix] : deployment.sourceNames;
-  return names.some((name) => hasTenants(sources, name));
-}
 
 /** `undefined` if there is no application here or it cannot be loaded. */
 export const applicationSources = (context: Application): Promise<Sources | undefined> =>

@@ -17,6 +17,9 @@ const CODE = '$code';
 /** The key of a receiver's snapshots in the template's `Metadata` section. */
 export const snapshotsKey = (receiver: string): string => `Oncehook${receiver}Sources`;
 
+/** The key of the snapshots with `findTenant`. The CLI of release 0.4 rejects a whole list if it cannot read one entry. */
+export const tenantSnapshotsKey = (receiver: string): string => `${snapshotsKey(receiver)}WithTenants`;
+
 /** Encodes a source. Handshakes, and URLs with a password or a query, are omitted because they may contain credentials. */
 export function encodeSource(source: Source): string {
   const snapshot = {

@@ -1,6 +1,6 @@
 import { Stack, Token } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
+import { snapshotsKey, tenantSnapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
 import { usedTargets } from '../config/publish-targets.ts';
 import type { ReceiverProps } from '../config/receiver-props.ts';
 import type { Parts } from '../parts.ts';
@@ -14,10 +14,11 @@ export function addMetadata(scope: Construct, parts: Parts, props: ReceiverProps
   const { settings, sources, path, storage, secret, deliveries, reconciliation, history } = parts;
   const { queues: eventsQueues } = parts.retries;
   const { queues: outboxQueues } = parts.outbox;
-  Stack.of(scope).addMetadata(
-    snapshotsKey(settings.qualifier),
-    sources.map(({ snapshot }) => snapshot),
-  );
+  const stack = Stack.of(scope);
+  const withoutTenants = sources.filter(({ hasTenants }) => hasTenants !== true).map(({ snapshot }) => snapshot);
+  const withTenants = sources.filter(({ hasTenants }) => hasTenants === true).map(({ snapshot }) => snapshot);
+  stack.addMetadata(snapshotsKey(settings.qualifier), withoutTenants);
+  if (withTenants.length > 0) stack.addMetadata(tenantSnapshotsKey(settings.qualifier), withTenants);
   scope.node.addMetadata('oncehook', {
     v: 1,
     sources,

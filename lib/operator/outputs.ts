@@ -1,6 +1,6 @@
 import { CfnOutput } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { TARGETS_OUTPUT, webhookPath } from '../../lambda/contract.ts';
+import { TARGETS_OUTPUT, TENANTS_OUTPUT, webhookPath } from '../../lambda/contract.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Parts } from '../parts.ts';
 import type { SelfTest } from './self-test.ts';
@@ -42,6 +42,8 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
       `Webhook URL to register with the provider of ${source}${hasTenants === true ? "; append a slash and the tenant's name" : ''}`,
     );
   }
+  const withTenants = props.sources.filter(({ hasTenants }) => hasTenants).map(({ name }) => name);
+  if (withTenants.length > 0) add(TENANTS_OUTPUT, withTenants.join(','), 'The sources that have findTenant');
   add('SigningSecretName', props.secret.arn, 'ARN of the secret that holds the signing secrets');
   if (reconciliation !== undefined) {
     add('ApiKeysName', reconciliation.apiKeys.arn, 'ARN of the secret that holds provider API keys');

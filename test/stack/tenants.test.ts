@@ -48,6 +48,20 @@ describe('a stack in which one source gains findTenant', () => {
     ]);
   });
 
+  it('names that source in an output, which the stack did not have before', () => {
+    const outputs = [before, template].map((each) => each.toJSON()['Outputs'].SourcesWithTenants?.Value);
+
+    expect(outputs).toEqual([undefined, 'second-shop']);
+  });
+
+  it('keeps its snapshot apart, so that the CLI of release 0.4 still reads the others', () => {
+    const { OncehookSources, OncehookSourcesWithTenants } = template.toJSON()['Metadata'];
+
+    expect(OncehookSources.map(JSON.parse)).toMatchObject([{ name: 'patient', v: 1 }]);
+    expect(OncehookSourcesWithTenants.map(JSON.parse)).toMatchObject([{ name: 'second-shop' }]);
+    expect(before.toJSON()['Metadata']).not.toHaveProperty('OncehookSourcesWithTenants');
+  });
+
   it('logs the path, which has the name that a request used', () => {
     expect(JSON.parse(stage.AccessLogSettings.Format)).toMatchObject({ path: '$context.path' });
   });

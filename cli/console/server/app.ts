@@ -5,6 +5,7 @@ import type { Clock } from '../../../lambda/core/ports.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import type { Monitoring } from '../../aws/monitoring.ts';
+import { hasTenants } from '../../base/known-source.ts';
 import { suggest } from '../../base/suggest.ts';
 import {
   type ActionResult,
@@ -30,7 +31,6 @@ import { listParked } from '../../records/list-events.ts';
 import { MESSAGE_STATUSES } from '../../records/messages.ts';
 import { findEvent, readPayload, readResponseBodies } from '../../records/show-event.ts';
 import { readBacklog } from '../../records/waiting.ts';
-import { deployedSources, hasTenants } from '../../toolkit/deployed-sources.ts';
 import { isSparse, searchEvents } from '../search-events.ts';
 import { readTraffic } from '../traffic.ts';
 import { controlRoutes } from './control-routes.ts';
@@ -105,7 +105,6 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
     const { deployment } = await connect();
     const { isLocal, sourceNames, webhooksUrl, hasDeliveries } = deployment;
     const { history } = await openEventServices(deployment, clock);
-    const definitions = await deployedSources(deployment);
     return c.json<Session>({
       name,
       isLocal,
@@ -120,7 +119,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
         name: source,
         url: `${webhooksUrl}/${source}`,
         showSecret: suggest('secret show', source),
-        ...(hasTenants(definitions, source) && { hasTenants: true }),
+        ...(hasTenants(deployment, source) && { hasTenants: true }),
       })),
       statuses: EVENT_STATUSES,
       commands: {

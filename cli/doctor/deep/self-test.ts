@@ -1,20 +1,19 @@
 /** `doctor --deep`: starts every function, and sends synthetic events only if nothing is known to be broken. */
 
-import type { Sources } from '../../../lambda/authoring/define-sources.ts';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
 import { createAlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
+import { hasTenants } from '../../base/known-source.ts';
 import { plural } from '../../base/printable.ts';
-import { hasTenants } from '../../toolkit/deployed-sources.ts';
 import { type Finding, fail, ok, runCheck, warn } from '../check.ts';
 import { checkMappings } from '../checks.ts';
 import { checkMonitoring } from './monitoring-checks.ts';
 import { runScenarios } from './scenarios.ts';
 import { buildBody, type RunDeps } from './synthetic-run.ts';
 
-type Deps = Omit<RunDeps, 'access'> & { readonly sources: Sources | undefined };
+type Deps = Omit<RunDeps, 'access'>;
 
 /** Yields the findings as they come. @throws UserError if the stack cannot be read. */
 export async function* selfTest(deps: Deps, target: DeploymentTarget): AsyncIterable<readonly Finding[]> {
@@ -83,12 +82,12 @@ async function checkFunction(
 }
 
 /** Signatures cover the exact bytes, so a gateway or proxy that changes them makes every delivery fail. */
-async function checkRoute({ deployment, sources, post }: Deps, source: string, isLarge: boolean): Promise<Finding> {
+async function checkRoute({ deployment, post }: Deps, source: string, isLarge: boolean): Promise<Finding> {
   const check = `route of ${source}`;
   const body = Buffer.from(buildBody('echo', isLarge ? 'large' : 'duplicates'));
   const headers = { 'content-type': 'application/json', [ECHO_HEADER]: '1' };
   // The function responds before it looks up a tenant, so any name reaches it.
-  const name = hasTenants(sources, source) ? '/oncehook-doctor' : '';
+  const name = hasTenants(deployment, source) ? '/oncehook-doctor' : '';
   const response = await post({ url: `${deployment.webhooksUrl}/${source}${name}`, headers, body });
   if (response.kind === 'unreachable') return fail(check, response.reason);
   const digest = response.headers[ECHO_HEADER];

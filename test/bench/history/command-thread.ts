@@ -32,6 +32,7 @@ const client = clientOf((action, input) => {
 const on = { 'invoice.paid': async () => {} };
 const deployment = {
   sourceNames: ['stripe'],
+  sourcesWithTenants: [],
   sources: async () => defineSources({ stripe: { provider: stripe(), on, repairs: { tenfold: on } } }),
   release: async () => 'fixed',
   inspection: async () => ({ historySpan: async () => ({ createdAt: 0, inboxCreatedAt: 0, days: 'forever' }) }),

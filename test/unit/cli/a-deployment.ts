@@ -62,6 +62,7 @@ export async function anOperatorOfADeployment({
     isLocal: false,
     metricNamespace: 'Oncehook/Oncehook-test',
     sourceNames: ['stripe', 'github', 'bazaar'],
+    sourcesWithTenants: [],
     createdAt: undefined,
     sources: async () => undefined,
     hasDeliveries,

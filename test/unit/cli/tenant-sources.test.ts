@@ -1,6 +1,7 @@
 /** The commands that concern a source's secrets, URL or metrics, for a source with `findTenant`. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import { defineSources, stripe } from '../../../lambda/oncehook.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { anOperatorOfADeployment } from './a-deployment.ts';
@@ -17,6 +18,7 @@ beforeEach(async () => {
   const deployed = snapshots.flatMap((snapshot) => decodeSource(snapshot) ?? []);
   Object.assign(scene.deployment, {
     sourceNames: [...sources.keys()],
+    sourcesWithTenants: ['shop'],
     sources: async () => new Map(deployed.map((source) => [source.name, source])),
   });
 });
@@ -44,6 +46,14 @@ describe('doctor', () => {
       expect.stringMatching(/^skip {2}probe of shop: not checked.* --tenant/),
     ]);
     expect(about('stripe', printed)).toEqual(Array(3).fill(expect.stringMatching(/^ok/)));
+  });
+
+  it('does not ask for its secret if the definitions are unavailable', async () => {
+    scene.deployment.sources = async () => undefined;
+    const operator = scene.operate({ loadSources: () => Promise.reject(new UserError('No application.')) });
+
+    expect(await operator.run('doctor', '--no-probes')).toBe(0);
+    expect(operator.printed).toContainEqual(expect.stringMatching(/^skip {2}secret of shop/));
   });
 
   it('does not use a secret that the source had before it got tenants, even with --probe', async () => {

@@ -73,6 +73,9 @@ export async function aHistory(options: Options = {}) {
   const deployment: Deployment = {
     ...base.deployment,
     sourceNames: [...sources.keys()],
+    get sourcesWithTenants() {
+      return [...sources.values()].flatMap(({ name, findTenant }) => (findTenant === undefined ? [] : name));
+    },
     sources: async () => sources,
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
     sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readBacklog } from '../../../cli/records/waiting.ts';
 import { newRecord } from '../../../lambda/core/history/history-record.ts';
 import { EVENTS } from '../../support/receiver.ts';
+import { aHistory } from './a-history.ts';
 import { aTenantLedger, book, failing, paid } from './a-tenant-ledger.ts';
 
 /** Both tenants have the event `1001`, with the same payload and tag. */
@@ -72,6 +73,25 @@ describe('an event ID', () => {
     const { code, notes } = await h.run(line);
 
     expect([code, notes]).toEqual([1, expect.stringContaining('It matches: ledger/acme 1001, ledger/acme2 1001.')]);
+  });
+
+  it('does not select an event without a tenant instead, if the definitions are unavailable', async () => {
+    const h = await aTenantLedger();
+    await h.payFor('acme', '1001');
+    await h.deliver('1001');
+    h.deployment.sources = async () => undefined;
+
+    const { code, notes } = await h.run('events erase 1001 --reason x --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('It matches: shop 1001, ledger/acme 1001.')]);
+  });
+
+  it('needs no definitions on a stack without tenants', async () => {
+    const h = await aHistory();
+    await h.deliver('1001');
+    h.deployment.sources = () => expect.unreachable();
+
+    expect((await h.run('events show 1001')).code).toBe(0);
   });
 
   it('needs its tenant even if only one tenant has it', async () => {

@@ -4,6 +4,8 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { openDeployment } from '../../../../cli/aws/deployment.ts';
 import { PARTS } from '../../../../cli/aws/resources.ts';
 import { deployedSources } from '../../../../cli/toolkit/deployed-sources.ts';
+import { encodeSource } from '../../../../lambda/authoring/source-snapshot.ts';
+import { defineSources, stripe } from '../../../../lambda/oncehook.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../../../packages/local/http/loopback-server.ts';
 
 const CREATED = '2026-03-01T08:00:00Z';
@@ -11,17 +13,22 @@ const CREATED = '2026-03-01T08:00:00Z';
 /** The first release has no namespace output, and its operator policy allows only DescribeStacks. */
 const OUTPUTS = Object.values(PARTS)
   .filter(([id]) => id !== 'MetricNamespace')
-  .map(([id]) => (id === 'WebhookUrl' ? ['WebhookUrlStripeEu', 'https://api.test/webhooks/stripe-eu'] : [id, id]))
-  .map(([id, value]) => `<member><OutputKey>${id}</OutputKey><OutputValue>${value}</OutputValue></member>`);
+  .map(([id]) => (id === 'WebhookUrl' ? ['WebhookUrlStripeEu', 'https://api.test/webhooks/stripe-eu'] : [id, id]));
 
-const STACKS = `<Stacks><member><CreationTime>${CREATED}</CreationTime><Outputs>${OUTPUTS.join('')}</Outputs></member></Stacks>`;
+let stack: { readonly outputs: typeof OUTPUTS; readonly metadata?: object };
 
 beforeEach(async () => {
+  stack = { outputs: OUTPUTS };
   const server = createServer(async (request, response) => {
     if (new URLSearchParams(await text(request)).get('Action') === 'DescribeStacks') {
-      response.end(
-        `<DescribeStacksResponse><DescribeStacksResult>${STACKS}</DescribeStacksResult></DescribeStacksResponse>`,
-      );
+      const outputs = stack.outputs
+        .map(([id, value]) => `<member><OutputKey>${id}</OutputKey><OutputValue>${value}</OutputValue></member>`)
+        .join('');
+      const stacks = `<Stacks><member><CreationTime>${CREATED}</CreationTime><Outputs>${outputs}</Outputs></member></Stacks>`;
+      response.end(`<Response><DescribeStacksResult>${stacks}</DescribeStacksResult></Response>`);
+    } else if (stack.metadata !== undefined) {
+      const metadata = `<Metadata>${JSON.stringify(stack.metadata)}</Metadata>`;
+      response.end(`<Response><GetTemplateSummaryResult>${metadata}</GetTemplateSummaryResult></Response>`);
     } else response.writeHead(403).end('<ErrorResponse><Error><Code>AccessDenied</Code></Error></ErrorResponse>');
   });
   vi.stubEnv('AWS_ENDPOINT_URL_CLOUDFORMATION', `http://${LOOPBACK}:${await listenOnLoopback(server, 0)}`);
@@ -40,8 +47,24 @@ it("opens a stack that the first release deployed, using only the stack's output
 
   expect(deployment).toMatchObject({
     sourceNames: ['stripe-eu'],
+    sourcesWithTenants: [],
     metricNamespace: 'Oncehook',
     createdAt: Date.parse(CREATED),
   });
   expect(await deployedSources(deployment)).toBeUndefined();
+});
+
+it('reads the sources that have tenants from their own output and snapshots', async () => {
+  const plain = { provider: stripe(), on: { 'invoice.paid': async () => {} } };
+  const sources = defineSources({ 'stripe-eu': plain, shop: { ...plain, findTenant: async () => undefined } });
+  const [first, second] = [...sources.values()].map(encodeSource);
+  stack = {
+    outputs: [...OUTPUTS, ['SourcesWithTenants', 'shop']],
+    metadata: { OncehookSources: [first], OncehookSourcesWithTenants: [second] },
+  };
+
+  const deployment = await openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
+
+  expect(deployment.sourcesWithTenants).toEqual(['shop']);
+  expect([...((await deployment.sources())?.keys() ?? [])]).toEqual(['stripe-eu', 'shop']);
 });
