@@ -6,7 +6,6 @@ import { oneLine } from '../../lambda/core/user-error.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import { printable, shellWord } from '../base/printable.ts';
-import { sourceFlags } from '../base/source-filter.ts';
 import { listParkedMessages, noteOtherQueues } from '../dlq/parked-messages.ts';
 import { effectsAsLines, readEffects } from '../records/effects.ts';
 import { type EventName, requireNamedEvent } from '../records/event-arguments.ts';
@@ -127,7 +126,8 @@ export async function exportEvent(name: EventName, options: ExportOptions, conte
   await context.writeNewFile(file, fixture);
   const result = withTenantField({ kind: 'exported', source, eventId, file });
   terminal.print(options.json === true ? asJsonLine(result) : printable(file));
-  const target = `${result.source}${sourceFlags({ tenant: result.tenant })}`;
+  // `send` takes the name in a tenant's URL, which can differ from its ID.
+  const target = `${result.source}${result.tenant === undefined ? '' : ' --tenant NAME'}`;
   terminal.note(
     received === undefined
       ? printable(`To send it to the local emulator: npx oncehook send ${target} --file ${shellWord(file)}`)

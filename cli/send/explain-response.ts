@@ -14,7 +14,7 @@ export function explainResponse(
   if (status === 404 && new URL(url).pathname.endsWith('/'))
     return 'Routes match exactly. Remove the trailing slash from the URL.';
   if (status === 401 && !tamper && source.findTenant !== undefined)
-    return "The signature was rejected: findTenant did not find that name, or did not return that secret. See the receiver's log.";
+    return "The signature was rejected: findTenant did not find that name, or did not return that secret. Use the name in the tenant's URL, which can differ from its ID. See the receiver's log.";
   if (status === 401 && !tamper)
     return `The signature was rejected. Check the secret: ${suggest(isLocal ? 'secret show' : 'secret show --stack NAME', source.name)}`;
   if (outcome !== 'malformed' && outcome !== 'expired') return undefined;

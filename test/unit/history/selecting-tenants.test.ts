@@ -238,7 +238,7 @@ it("exports each tenant's event to a file of its own, which names the tenant", a
     ['ledger-acme-1001.json', { source: 'ledger', tenant: 'acme' }],
     ['ledger-acme2-1001.json', { source: 'ledger', tenant: 'acme2' }],
   ]);
-  expect(notes).toContain('send ledger --tenant acme --file ledger-acme-1001.json');
+  expect(notes).toContain('send ledger --tenant NAME --file ledger-acme-1001.json');
 });
 
 it("counts the waiting events of a source's tenants together", async () => {

@@ -70,6 +70,7 @@ describe('oncehook send --tenant', () => {
   it('names both causes of a 401', async () => {
     const { noted } = await send('shop/acme invoice.paid', { typed: SECRET }, aResponse(401, 'unauthenticated'));
 
+    expect(noted.join()).toContain('can differ from its ID');
     expect(noted.at(-1)).toMatch(/findTenant .* name, or .* secret/);
   });
 
