@@ -93,7 +93,7 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
    * Lists the rows that have a status, using the attention index, a page at a time and unordered. A row whose status
    * has changed since it was indexed is listed only if it is now claimed.
    *
-   * @param prefix Only rows whose keys start with it are read.
+   * @param isWanted Only the rows whose keys it accepts are read.
    */
   async function* attention(
     status: AttentionStatus,

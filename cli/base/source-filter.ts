@@ -43,9 +43,3 @@ export function sourceFlags(filter: SourceFilter): string {
   if (source !== undefined) return ` --source ${shellWord(forTenant(source, tenant))}`;
   return tenant === undefined ? '' : ` --tenant ${shellWord(tenant)}`;
 }
-
-/** The `tenant` field in the JSON output for a key or a message ID. It is absent if there is no tenant. */
-export function tenantFieldOf(key: string): { readonly tenant?: string } {
-  const tenant = tenantOfKey(key);
-  return tenant === undefined ? {} : { tenant };
-}

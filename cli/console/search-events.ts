@@ -1,15 +1,16 @@
-import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { forTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { hasTenants, requireSourceName } from '../base/known-source.ts';
 import { withoutResidue } from '../base/pasted-text.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
-import type { EventKey, EventPage } from '../base/views.ts';
+import type { EventPage } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { summaryOf } from '../records/event-summary.ts';
 import { findByIdPart } from '../records/find-by-id-part.ts';
 import { type EventQuery, listEvents } from '../records/list-events.ts';
 import { withConsumerStatus, withMessageStatus } from '../records/messages.ts';
+import { isOfTenant } from '../records/refuse-without-tenant.ts';
 import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
 import { resolveType } from '../records/resolve-type.ts';
 import { matches } from '../records/search-history.ts';
@@ -72,8 +73,6 @@ export async function searchEvents(
     ...(mayMissTenants && { mayMissTenants }),
   };
 }
-
-const isOfTenant = ({ source }: EventKey): boolean => splitTenant(source).tenant !== undefined;
 
 const tooManyToSearch = (): UserError =>
   new UserError(

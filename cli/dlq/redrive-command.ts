@@ -1,8 +1,8 @@
-import { tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
+import { tenantFieldOf, tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { printable } from '../base/printable.ts';
-import { splitSourceFilter, tenantFieldOf } from '../base/source-filter.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import { asJsonLine } from '../records/report.ts';
 import { runBulk } from '../toolkit/bulk.ts';

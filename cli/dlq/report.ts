@@ -1,11 +1,10 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { splitTenant, tenantFieldOf } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import type { Terminal } from '../base/ports.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
-import { tenantFieldOf } from '../base/source-filter.ts';
 import { shownError } from '../records/shown-text.ts';
 import { createTenantCounts } from '../toolkit/tenant-counts.ts';
 import { isFromHistory } from './parked-in-history.ts';

@@ -1,12 +1,12 @@
 import { type Command, Option } from 'commander';
-import { tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
+import { tenantFieldOf, tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { OutboxRow, PendingState } from '../../lambda/core/outbox/outbox-row.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { createSeenValues } from '../base/seen-values.ts';
-import { matchesSource, tenantFieldOf } from '../base/source-filter.ts';
+import { matchesSource } from '../base/source-filter.ts';
 import { runBulk } from '../toolkit/bulk.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions, tenantOption, withTargetOptions } from '../toolkit/options.ts';

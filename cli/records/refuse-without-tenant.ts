@@ -42,7 +42,7 @@ export async function refuseWithoutTenant(
     );
 }
 
-const isOfTenant = ({ source }: PartMatches['ids'][number]): boolean => splitTenant(source).tenant !== undefined;
+export const isOfTenant = ({ source }: PartMatches['ids'][number]): boolean => splitTenant(source).tenant !== undefined;
 
 /** @throws UserError that names the matches, if any of them is a tenant's. */
 export function refuseTenantMatches(ids: PartMatches['ids'], isComplete: boolean): void {

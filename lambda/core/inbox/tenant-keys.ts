@@ -39,7 +39,7 @@ export function tenantOfKey(key: string): string | undefined {
   return end < 0 ? undefined : splitTenant(key.slice(start, end)).tenant;
 }
 
-/** The `tenant` field of what user code receives. Without a tenant it is absent, not undefined. */
+/** The `tenant` field of what user code receives, and of JSON output. Without a tenant it is absent, not undefined. */
 export function tenantFieldOf(key: string): { readonly tenant?: string } {
   const tenant = tenantOfKey(key);
   return tenant === undefined ? {} : { tenant };
