@@ -50,19 +50,19 @@ describe("hmac({ id: 'delivery' })", () => {
     expect(receiver.outcomes.map(({ kind }) => kind)).toEqual(['processed', 'processed']);
   });
 
-  it('applies an entry once if its batch is split again by a redrive', async () => {
+  it('applies each entry of two equal batches once, although a redrive splits them again', async () => {
     const provider = preset({ id: 'delivery', batch: '$', type: '$.type' });
     const receiver = await createReceiver(defineSources({ shop: { provider, on } }), {
       shop: ['a secret, long enough'],
     });
 
-    await receiver.sendSigned('shop', from('JKJaXmPLvHcESHA=', '[{"type":"paid"},{}]'));
+    for (const requestId of ['a', 'b']) await receiver.sendSigned('shop', from(requestId, '[{"type":"paid"},{}]'));
     await receiver.workAll();
     receiver.redrive();
     await receiver.workAll();
 
     const ofEntry = receiver.finalOutcomes().filter(({ eventId }) => !eventId.includes('_all_'));
-    expect(ofEntry.map(({ kind }) => kind)).toEqual(['processed', 'duplicate']);
+    expect(ofEntry.map(({ kind }) => kind)).toEqual(['processed', 'processed', 'duplicate', 'duplicate']);
   });
 
   it('applies a write once for equal deliveries if alsoOnce guards it', async () => {
