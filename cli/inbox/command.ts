@@ -1,30 +1,18 @@
 import { type Command, Option } from 'commander';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
-import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
-import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
-import type { Deployment } from '../aws/deployment.ts';
-import { describeScan } from '../aws/scan-cost.ts';
+import { INBOX_STATUSES, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { residueOf } from '../base/pasted-text.ts';
-import { printableInResult } from '../base/printable.ts';
 import { createSeenValues } from '../base/seen-values.ts';
 import { matchesSource, splitSourceFilter } from '../base/source-filter.ts';
-import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../records/event-arguments.ts';
-import { openEventServices } from '../records/event-services.ts';
-import { summaryOf } from '../records/event-summary.ts';
-import { findEvent, isOwnSource } from '../records/find-event.ts';
-import { isOrdered } from '../records/is-ordered.ts';
+import { type EventName, eventNameOf, withEventArguments } from '../records/event-arguments.ts';
+import { isOwnSource } from '../records/find-event.ts';
 import { listInbox, sampleInbox } from '../records/list-rows.ts';
-import { nameOf, summaryAsLine } from '../records/report.ts';
 import { LIST_HEADER, listedAsJson, listedAsText, rowAsJson, rowAsText } from '../records/row-report.ts';
-import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { deployedSources } from '../toolkit/deployed-sources.ts';
-import { openTarget, type TargetOptions, tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
-import { clearEvent, consequencesOf, redeliveryAdvice, repairAdvice, requireClearable } from './clear.ts';
-import { findUnclaimedRepair } from './clear-repair.ts';
+import { openTarget, tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { type ClearOptions, clear } from './clear-command.ts';
+import { agreeToScan, findRecord, type ScanOptions } from './find-record.ts';
 
 /** Effectively unlimited. */
 const MAX_LINES = 1_000_000;
@@ -137,35 +125,6 @@ async function show(name: EventName, options: ScanOptions, context: Context): Pr
   return EXIT.done;
 }
 
-interface ScanOptions extends TargetOptions {
-  readonly tenant?: string;
-  readonly yes?: true;
-}
-
-/** @throws UserError unless exactly one inbox row matches. */
-async function findRecord(
-  deployment: Deployment,
-  name: EventName,
-  options: ScanOptions,
-  context: Context,
-): Promise<InboxRecord> {
-  const find = (source: string, eventId: string): Promise<InboxRecord> =>
-    findEvent(deployment, source, eventId, (why) => {
-      context.terminal.note(why);
-      return agreeToScan(deployment, options, context);
-    });
-  if (name.source !== undefined) return find(name.source, name.id);
-  const event = await requireNamedEvent(await openEventServices(deployment, context.clock), name);
-  const { source, eventId } = summaryOf(event);
-  return event.inbox ?? find(source, eventId);
-}
-
-/** Prints the cost of a table scan and asks for confirmation. @throws UserError if the operator declines. */
-async function agreeToScan(deployment: Deployment, { yes }: ScanOptions, { terminal }: Context): Promise<void> {
-  terminal.note(describeScan('inbox', await (await deployment.inbox()).size()));
-  await confirm(terminal, 'Scan the table?', yes === true || deployment.isLocal);
-}
-
 interface ListOptions extends ScanOptions {
   readonly status?: InboxStatus;
   readonly source?: string;
@@ -203,71 +162,5 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
     seen.explain(terminal);
   }
   terminal.note(listed === 0 ? 'No matching events.' : `${listed} ${listed === 1 ? 'event' : 'events'}`);
-  return EXIT.done;
-}
-
-interface ClearOptions extends ScanOptions {
-  readonly reason: string;
-  readonly by?: string;
-}
-
-async function clear(named: EventName, options: ClearOptions, context: Context): Promise<ExitCode> {
-  const { terminal, clock } = context;
-  const audit = { by: options.by ?? context.operatorName(), reason: options.reason };
-  requireAuditInfo(audit);
-  const deployment = await openTarget(options, context);
-  const unclaimed = await findUnclaimedRepair(deployment, clock, named);
-  if (unclaimed !== undefined) {
-    const repair = summaryOf(unclaimed.repair);
-    terminal.note(summaryAsLine(repair));
-    await confirm(terminal, `Clear ${nameOf(repair)}?`, options.yes === true);
-    return reportClear(repair, await unclaimed.clear(audit), repairAdvice(repair), options, context);
-  }
-  const record = await findRecord(deployment, named, options, context);
-  const sourceName = named.source ?? record.row.source;
-  // Clearing an event of a removed source is pointless, because it can never be delivered again.
-  if (!isOwnSource(sourceName)) requireSourceName(deployment, sourceName);
-  // The provider only selects the redelivery advice, so a guess is safe. Sources are usually named after their
-  // provider.
-  const provider = (await deployedSources(deployment))?.get(withoutTenant(sourceName))?.provider ?? {
-    name: withoutTenant(sourceName),
-  };
-  const source = isOwnSource(sourceName) ? sourceName : { name: sourceName, provider };
-  requireClearable(record, clock.now());
-
-  for (const line of rowAsText(record)) terminal.note(line);
-  const hasOrder = isOrdered(await deployedSources(deployment), sourceName, [record.row.type]);
-  for (const line of consequencesOf(record, hasOrder)) terminal.note(`- ${line}`);
-  await confirm(terminal, `Clear ${nameOf(record.row)}?`, options.yes === true);
-  const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
-  // A discarded message has no dead letter to redrive.
-  const isGone = sourceName === OUTBOX_SOURCE && record.row.discard?.isCurrent === true;
-  const advice = isGone ? 'replay its event' : redeliveryAdvice(source, record.row.eventId);
-  return reportClear(record.row, entry, advice, options, context);
-}
-
-function reportClear(
-  { key, source, eventId }: Pick<InboxRow, 'key' | 'source' | 'eventId'>,
-  entry: HistoryEntry,
-  advice: string,
-  { json }: ClearOptions,
-  { terminal }: Context,
-): ExitCode {
-  const redeliver = printableInResult(advice);
-  if (json === true)
-    terminal.print(
-      JSON.stringify({
-        kind: 'cleared',
-        source: withoutTenant(source),
-        ...tenantFieldOf(key),
-        eventId,
-        ...entry,
-        redeliver,
-      }),
-    );
-  else {
-    terminal.print(`Cleared ${nameOf({ source, eventId })}${entry.was === 'cleared' ? '' : ` (was ${entry.was})`}.`);
-    terminal.print(`To redeliver it: ${redeliver}`);
-  }
   return EXIT.done;
 }

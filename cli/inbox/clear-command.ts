@@ -1,0 +1,86 @@
+/** Runs `inbox clear`: the preview, the confirmation and the output. */
+import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import type { HistoryEntry } from '../../lambda/core/inbox/inbox-record.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { requireSourceName } from '../base/known-source.ts';
+import { printableInResult } from '../base/printable.ts';
+import type { EventName } from '../records/event-arguments.ts';
+import { summaryOf } from '../records/event-summary.ts';
+import { isOwnSource } from '../records/find-event.ts';
+import { isOrdered } from '../records/is-ordered.ts';
+import { nameOf, summaryAsLine } from '../records/report.ts';
+import { rowAsText } from '../records/row-report.ts';
+import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
+import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { openTarget } from '../toolkit/options.ts';
+import { clearEvent, consequencesOf, redeliveryAdvice, repairAdvice, requireClearable } from './clear.ts';
+import { findUnclaimedRepair } from './clear-repair.ts';
+import { findRecord, type ScanOptions } from './find-record.ts';
+
+export interface ClearOptions extends ScanOptions {
+  readonly reason: string;
+  readonly by?: string;
+}
+
+export async function clear(named: EventName, options: ClearOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const audit = { by: options.by ?? context.operatorName(), reason: options.reason };
+  requireAuditInfo(audit);
+  const deployment = await openTarget(options, context);
+  const unclaimed = await findUnclaimedRepair(deployment, clock, named);
+  if (unclaimed !== undefined) {
+    const repair = summaryOf(unclaimed.repair);
+    terminal.note(summaryAsLine(repair));
+    await confirm(terminal, `Clear ${nameOf(repair)}?`, options.yes === true);
+    return reportClear(repair, await unclaimed.clear(audit), repairAdvice(repair), options, context);
+  }
+  const record = await findRecord(deployment, named, options, context);
+  const sourceName = named.source ?? record.row.source;
+  // Clearing an event of a removed source is pointless, because it can never be delivered again.
+  if (!isOwnSource(sourceName)) requireSourceName(deployment, sourceName);
+  // The provider only selects the redelivery advice, so a guess is safe. Sources are usually named after their
+  // provider.
+  const provider = (await deployedSources(deployment))?.get(withoutTenant(sourceName))?.provider ?? {
+    name: withoutTenant(sourceName),
+  };
+  const source = isOwnSource(sourceName) ? sourceName : { name: sourceName, provider };
+  requireClearable(record, clock.now());
+
+  for (const line of rowAsText(record)) terminal.note(line);
+  const hasOrder = isOrdered(await deployedSources(deployment), sourceName, [record.row.type]);
+  for (const line of consequencesOf(record, hasOrder)) terminal.note(`- ${line}`);
+  await confirm(terminal, `Clear ${nameOf(record.row)}?`, options.yes === true);
+  const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
+  // A discarded message has no dead letter to redrive.
+  const isGone = sourceName === OUTBOX_SOURCE && record.row.discard?.isCurrent === true;
+  const advice = isGone ? 'replay its event' : redeliveryAdvice(source, record.row.eventId);
+  return reportClear(record.row, entry, advice, options, context);
+}
+
+function reportClear(
+  { key, source, eventId }: Pick<InboxRow, 'key' | 'source' | 'eventId'>,
+  entry: HistoryEntry,
+  advice: string,
+  { json }: ClearOptions,
+  { terminal }: Context,
+): ExitCode {
+  const redeliver = printableInResult(advice);
+  if (json === true)
+    terminal.print(
+      JSON.stringify({
+        kind: 'cleared',
+        source: withoutTenant(source),
+        ...tenantFieldOf(key),
+        eventId,
+        ...entry,
+        redeliver,
+      }),
+    );
+  else {
+    terminal.print(`Cleared ${nameOf({ source, eventId })}${entry.was === 'cleared' ? '' : ` (was ${entry.was})`}.`);
+    terminal.print(`To redeliver it: ${redeliver}`);
+  }
+  return EXIT.done;
+}
