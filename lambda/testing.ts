@@ -12,32 +12,17 @@ import {
   encodeItem,
   type Item,
 } from './core/encoding/attribute-value.ts';
-import { parseJson, stringifyJson } from './core/encoding/json.ts';
+import { parseJson } from './core/encoding/json.ts';
 import { type HandlerWarning, isStrictWarning } from './core/event-warning.ts';
-import type {
-  EventRule,
-  Handler,
-  HandlerResult,
-  JsonValue,
-  SourceRule,
-  TransactWriteItem,
-} from './core/handler/handler.ts';
+import type { EventRule, Handler, HandlerResult, SourceRule, TransactWriteItem } from './core/handler/handler.ts';
 import type { Strictness } from './core/handler/hooks.ts';
-import type { Claim } from './core/inbox/claim.ts';
 import type { EncodedWrite } from './core/inbox/commit-request.ts';
-import {
-  bodyEventId,
-  consumerEventId,
-  inboxEventId,
-  inboxKey,
-  OUTBOX_SOURCE,
-  sha256Hex,
-} from './core/inbox/inbox-key.ts';
+import { OUTBOX_SOURCE } from './core/inbox/inbox-key.ts';
 import type { EventOrder } from './core/inbox/order.ts';
-import { decodeStepRecord, encodeStepRecord, finishedSteps, type StepRecord } from './core/inbox/step-record.ts';
-import { forTenant, isTenantName, tenantOfKey } from './core/inbox/tenant-keys.ts';
+import { decodeStepRecord, finishedSteps } from './core/inbox/step-record.ts';
+import { tenantOfKey } from './core/inbox/tenant-keys.ts';
 import type { Invocation } from './core/ports.ts';
-import { epochMs, milliseconds, plus, toIso } from './core/time.ts';
+import { milliseconds, plus } from './core/time.ts';
 import { UserError } from './core/user-error.ts';
 import { handle } from './process/handler/handle.ts';
 import { readInput } from './process/handler/handler-input.ts';
@@ -46,24 +31,9 @@ import { type ReportDeps, reportMistakes } from './process/handler/review-run.ts
 import { createSteps } from './process/handler/steps.ts';
 import { createUnitOfWork } from './process/handler/unit-of-work.ts';
 import { invalidWork, isSameKey } from './process/handler/writes.ts';
+import { claimFor, qualify, type Sample } from './testing/sample.ts';
 
-/** A test event. Only `body` is required. */
-export interface Sample<Body> {
-  readonly body: Body;
-  /** The event ID. @default the hash of the body, as for a provider without IDs */
-  readonly id?: string;
-  /** @default 'sample' */
-  readonly type?: string;
-  /** @default 'test' */
-  readonly source?: string;
-  /** The tenant's ID, as `findTenant` returns it. @default none */
-  readonly tenant?: string;
-  /** Request headers, with lowercase names. @default none */
-  readonly headers?: Readonly<Record<string, string>>;
-  /** @default 2026-01-01T00:00:00Z */
-  readonly receivedAt?: Date;
-  readonly occurredAt?: Date;
-}
+export type { Sample };
 
 export interface AttemptOptions extends Strictness {
   /** Counts from 1. @default 1, or 2 with `finishedSteps` */
@@ -213,12 +183,6 @@ export async function attemptMessage<Payload>(
   );
 }
 
-/** @throws UserError for an ID that `findTenant` could not return. */
-function qualify(source: string, tenant: string | undefined): string {
-  if (tenant === undefined || isTenantName(tenant)) return forTenant(source, tenant);
-  throw new UserError('tenant must have 1 to 100 letters, digits, dots, hyphens and underscores.');
-}
-
 function defaultTopic({ handle }: Consumer): string {
   const [first = 'sample', ...others] = topicsOf(handle)?.keys() ?? [];
   return others.length === 0 ? first : 'sample';
@@ -246,42 +210,3 @@ function decodeWrite({ operation, attributes, input }: EncodedWrite): TransactWr
 
 const decodeResult = (result: AttributeValue | undefined): HandlerResult | undefined =>
   result !== undefined && 'M' in result ? decodeItem(result.M) : undefined;
-
-const DEFAULT_RECEIPT = new Date('2026-01-01T00:00:00Z');
-
-function claimFor(sample: Sample<unknown>, options: AttemptOptions): Claim {
-  const source = qualify(sample.source ?? 'test', sample.tenant);
-  const { type = 'sample', headers = {}, occurredAt, receivedAt = DEFAULT_RECEIPT } = sample;
-  const rawBody = Buffer.from(stringifyJson(sample.body as JsonValue));
-  const bodyHash = sha256Hex(rawBody);
-  const toEventId = source === OUTBOX_SOURCE ? consumerEventId : inboxEventId;
-  const eventId = sample.id === undefined ? bodyEventId(bodyHash) : toEventId(sample.id);
-  const finishedAt = toIso(epochMs(receivedAt.getTime()));
-  const finished = Object.entries(options.finishedSteps ?? {}).map(([name, value]): readonly [string, StepRecord] => [
-    name,
-    decodeStepRecord(decodeValue(encodeStepRecord({ value, finishedAt }))),
-  ]);
-  return {
-    token: 'test',
-    attempts: options.attempt ?? (finished.length > 0 ? 2 : 1),
-    failures: 0,
-    lastError: undefined,
-    generation: 0,
-    isNew: true,
-    notes: {},
-    receivedAt: epochMs(receivedAt.getTime()),
-    steps: Object.fromEntries(finished),
-    event: {
-      source,
-      eventId,
-      key: inboxKey(source, eventId),
-      types: [type],
-      body: sample.body,
-      rawBody,
-      bodyHash,
-      headers,
-      receivedAt: epochMs(receivedAt.getTime()),
-      occurredAt: occurredAt === undefined ? undefined : epochMs(occurredAt.getTime()),
-    },
-  };
-}
