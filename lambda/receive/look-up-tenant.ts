@@ -2,7 +2,7 @@
 import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
 import type { FindTenant, TenantLookup } from '../authoring/find-tenant.ts';
 import { decodeItem } from '../core/encoding/attribute-value.ts';
-import { encodeRequestItem } from '../core/encoding/low-level.ts';
+import { encodeRequestKey } from '../core/encoding/low-level.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { describeFailure, type MapStack } from '../core/failure.ts';
 import { isTenantName } from '../core/inbox/tenant-keys.ts';
@@ -32,7 +32,7 @@ export interface LookUpDeps {
 export function createLookUpTenant({ reader, withTimeout, mapStack }: LookUpDeps): LookUpTenant {
   const get: TenantLookup['get'] = async ({ TableName: table, Key }) => {
     if (typeof table !== 'string' || table === '') throw invalidWork('get: TableName is missing');
-    const key = encodeRequestItem(Key ?? {}, `get on ${table}: Key`);
+    const key = encodeRequestKey(Key ?? {}, `get on ${table}: Key`);
     const item = await reader.get({ table, key }, 'get');
     return item === undefined ? undefined : Object(decodeItem(item));
   };

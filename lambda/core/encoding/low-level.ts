@@ -37,6 +37,13 @@ export function isLowLevel(attributes: Attributes): boolean {
 export const encodeRequestItem = (attributes: Attributes, path: string, key: Attributes = attributes): Item =>
   isLowLevel(key) ? copyMembers(attributes, path, 0) : encodeItem(attributes, path);
 
+/** Encodes an item's key. Unlike another attribute, an `undefined` one cannot be left out or replaced with `null`. */
+export function encodeRequestKey(key: Attributes, path: string): Item {
+  const missing = Object.keys(key).find((name) => key[name] === undefined);
+  if (missing !== undefined) refuse(`${path}.${missing}`, 'is undefined, but a key needs a value');
+  return encodeRequestItem(key, path);
+}
+
 function copyMembers(members: object, path: string, depth: number): Item {
   const item: Item = {};
   for (const [name, value] of Object.entries(members)) {

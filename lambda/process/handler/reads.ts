@@ -1,7 +1,7 @@
 import type { TableReader } from '../../adapters/dynamodb/table-reader.ts';
 import { decodeItem, type Item } from '../../core/encoding/attribute-value.ts';
 import { copyValue } from '../../core/encoding/copy-value.ts';
-import { encodeRequestItem } from '../../core/encoding/low-level.ts';
+import { encodeRequestKey } from '../../core/encoding/low-level.ts';
 import type { GetInput, QueryInput, QueryOutput } from '../../core/handler/reads.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
 import type { EncodedWrite } from '../../core/inbox/commit-request.ts';
@@ -84,7 +84,7 @@ function toTarget(table: string, { Key, attributes }: GetInput): ReadTarget {
   if (!Array.isArray(attributes) || attributes.some((name) => typeof name !== 'string' || name === '')) {
     throw invalidWork(`work.get on ${table}: list the attributes to read and guard, such as attributes: ['balance']`);
   }
-  return { table, key: encodeRequestItem(Key, `work.get on ${table}: Key`), attributes: [...new Set(attributes)] };
+  return { table, key: encodeRequestKey(Key, `work.get on ${table}: Key`), attributes: [...new Set(attributes)] };
 }
 
 /** @param item A key, or a whole item. */

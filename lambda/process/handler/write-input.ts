@@ -1,5 +1,5 @@
 /** Converts the arguments of `work.write` to encoded writes. */
-import { encodeRequestItem, isLowLevel } from '../../core/encoding/low-level.ts';
+import { encodeRequestItem, encodeRequestKey, isLowLevel } from '../../core/encoding/low-level.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { TransactWriteItem } from '../../core/handler/handler.ts';
 import type { EncodedWrite } from '../../core/inbox/commit-request.ts';
@@ -42,7 +42,7 @@ export function encodeWrite(item: TransactWriteItem): EncodedWrite {
     const legacy = LEGACY_PARAMETERS.find((name) => Reflect.get(write, name) !== undefined);
     if (legacy !== undefined && isLowLevel(given))
       throw invalidWork(`a transaction does not support ${legacy}; use an expression`);
-    const attributes = encodeRequestItem(given, part);
+    const attributes = part === 'Key' ? encodeRequestKey(given, part) : encodeRequestItem(given, part);
     const values = write.ExpressionAttributeValues;
     return {
       operation,

@@ -58,6 +58,11 @@ describe('work.write', () => {
     ['no table', (work) => work.write({ Delete: { TableName: '', Key: { id: 'x' } } }), /no TableName/],
     ['no key', (work) => work.write({ Delete: { TableName: 'accounts', Key: {} } }), /no Key/],
     [
+      'undefined in a key',
+      (work) => work.write({ Delete: { TableName: 'accounts', Key: { accountId: undefined } } }),
+      /Key\.accountId is undefined, but a key needs a value/,
+    ],
+    [
       'undefined in an item',
       (work) => work.write({ Put: { TableName: 'accounts', Item: { accountId: 'a', list: [undefined, 1] } } }),
       /Item\.list\[0\] is undefined/,
