@@ -28,14 +28,16 @@ export function readOutcomeLine({ fields }: LogEntry): OutcomeLine | undefined {
   if (fields === undefined || typeof outcome !== 'string' || !MESSAGES.includes(fields['message'])) return undefined;
   const text = (name: string): string => String(fields[name] ?? '');
   const duration = fields[LOG_FIELDS.durationMs];
+  const tenant = text(LOG_FIELDS.tenant);
   const name = text(LOG_FIELDS.tenantName);
+  const otherName = name === '' || name === tenant ? '' : `the URL has the name ${name}`;
   const reasons = [LOG_FIELDS.reason, 'errorName', 'errorMessage'].map(text);
   return {
     outcome,
-    source: forTenant(text(LOG_FIELDS.source), text(LOG_FIELDS.tenant) || undefined),
+    source: forTenant(text(LOG_FIELDS.source), tenant || undefined),
     type: text(LOG_FIELDS.eventType) || text('topic'),
     eventId: text(LOG_FIELDS.eventId) || text('messageId'),
-    reason: [...reasons, name && `the URL has the name ${name}`].filter(Boolean).join(': '),
+    reason: [...reasons, otherName].filter(Boolean).join(': '),
     durationMs: typeof duration === 'number' ? duration : undefined,
   };
 }

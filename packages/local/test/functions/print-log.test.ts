@@ -34,6 +34,15 @@ describe('formatLogEntry', () => {
     );
   });
 
+  it("omits that name if it is the tenant's ID", () => {
+    const fields = { outcome: 'unauthenticated', source: 'shop', tenant: 'acme', reason: 'signature_mismatch' };
+    const line = (tenantName: string) =>
+      printed(JSON.stringify({ message: 'delivery rejected', ...fields, tenantName }));
+
+    expect(line('acme')).toBe('receive  unauthenticated  shop/acme  signature_mismatch');
+    expect(line('Acme')).toContain('the URL has the name Acme');
+  });
+
   it('explains that an in-progress event is not a failure', () => {
     const line = printed('{"message":"event outcome","outcome":"in-progress","source":"s"}');
 
