@@ -35,5 +35,5 @@ export function nameOf(key: string): string {
   const id = key.slice(key.indexOf('#') + 1);
   if (sourceOfMessage(key) === OUTBOX_SOURCE) return `The consumer of ${id}`;
   const tenant = tenantOfKey(key);
-  return tenant === undefined ? id : `${id} of ${tenant}`;
+  return tenant === undefined ? id : `${id} of tenant ${tenant}`;
 }

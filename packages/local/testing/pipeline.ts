@@ -115,7 +115,9 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     // A deployed function treats a missing table as an outage and keeps retrying. A test should fail at once.
     const [missing] = unknownTables.splice(0);
     if (missing === undefined) return result;
-    throw new UserError(`A handler used the unknown table "${missing}". Add it to the tables option of testReceiver.`);
+    const hasTenants = [...sources.values()].some(({ findTenant }) => findTenant !== undefined);
+    const user = hasTenants ? 'A handler or findTenant' : 'A handler';
+    throw new UserError(`${user} used the unknown table "${missing}". Add it to the tables option of testReceiver.`);
   }
   const dispatch = (telemetry: Recorder): Promise<unknown> =>
     invoke(createDispatchFunction(config, { ...parts, telemetry }), { Records: stream.splice(0) }, WORK_TIMEOUT_MS);

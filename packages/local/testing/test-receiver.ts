@@ -44,7 +44,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
     interference: undefined,
     async send(name, body, sendOptions, defaultId) {
       const source = defined.get(name);
-      if (source === undefined) throw unknownName('source', name, [...sources.keys()]);
+      if (source === undefined) throw unknownSource(name, sources);
       const recorder = beginCall();
       const request = buildRequest(source, body, sendOptions, clock.now(), defaultId, `request-${++requests}`);
       const response = await receive(request, recorder);
@@ -181,6 +181,13 @@ function describeParked({ queue, body, attributes }: QueuedMessage): TestParked 
   if (queue === QUEUES.outbox.dlq) return { source: OUTBOX_SOURCE, ...tenantFieldOf(id), id, type: topic, reason };
   const { source, eventId, types, wait } = decodeEnvelope(body);
   return { ...splitTenant(source), id: eventId, type: types[0], reason: wait.parked?.reason ?? reason };
+}
+
+function unknownSource(name: string, sources: Sources): UserError {
+  const { source, tenant } = splitTenant(name);
+  return tenant !== undefined && sources.get(source)?.findTenant !== undefined
+    ? new UserError(`send: instead of "${name}", pass the source "${source}", with { tenant: '${tenant}' }.`)
+    : unknownName('source', name, [...sources.keys()]);
 }
 
 const unknownName = (kind: string, name: string, known: readonly string[]): UserError =>

@@ -110,11 +110,20 @@ describe('send with tenants', () => {
     expect(await receiver.send('shop', PAID, { tenant: 'odd' })).toMatchObject({ status: 503, outcome: 'rejected' });
   });
 
+  it('names findTenant as a possible user of a table that the test did not declare', async () => {
+    await using receiver = await testReceiver({ sources, targets: { bus: 'bus', queue: 'queue' } });
+
+    await expect(receiver.send('shop', PAID, { tenant: 'acme' })).rejects.toThrow(
+      'A handler or findTenant used the unknown table "shops"',
+    );
+  });
+
   it.each([
     ['shop', {}, "shop has findTenant. Pass the name in the tenant's URL"],
     ['shop', { secret: 'a1' }, 'shop has findTenant'],
     ['shop', { tenant: 7 }, 'tenant: Expected a string'],
-    ['shop/acme', {}, 'Unknown source "shop/acme"'],
+    ['shop/acme', {}, `pass the source "shop", with { tenant: 'acme' }`],
+    ['own/acme', {}, 'Unknown source "own/acme"'],
     ['own', { tenant: 'acme' }, 'the event is for the tenant "acme", but own has no findTenant'],
     ['own', { secret: 'a1' }, 'secret has no effect'],
   ])('rejects a call for %s with %j', async (source, options, message) => {
@@ -197,5 +206,5 @@ it('testSchedules names the tenant of each event in a failing schedule', async (
     check: ({ outcomes }) => outcomes[0]?.tenant === 'a',
   });
 
-  await expect(run).rejects.toThrow('1. 1 of b (paid): processed\n  2. 1 of a (paid): processed');
+  await expect(run).rejects.toThrow('1. 1 of tenant b (paid): processed\n  2. 1 of tenant a (paid): processed');
 });
