@@ -17,6 +17,8 @@ import { readForNote } from './select-messages.ts';
 const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
 const UNFINISHED: readonly EventStatus[] = [...UNPARKABLE, 'failed', 'parked'];
 
+const pronoun = ({ length }: readonly unknown[]): string => (length === 1 ? 'it' : 'them');
+
 /** Counts the events of a tag or tenant that `events park` cannot stop. For other filters, that would read every event. */
 export async function noteUnparkable(
   services: HistoryServices,
@@ -49,8 +51,10 @@ export async function noteUnfinished(
     );
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
     if (whole !== undefined) {
-      terminal.note(`First, stop them with: ${suggest(`events park${selection}`)}`);
-      terminal.note(`Then delete them with: ${suggest(`dlq discard${selection} --stop-replays --reason TEXT`)}`);
+      terminal.note(`First, stop ${pronoun(unapplied)} with: ${suggest(`events park${selection}`)}`);
+      terminal.note(
+        `Then delete ${pronoun(unapplied)} with: ${suggest(`dlq discard${selection} --stop-replays --reason TEXT`)}`,
+      );
     }
   }
 
@@ -62,10 +66,10 @@ export async function noteUnfinished(
     selection === undefined
       ? suggest('events park --messages', 'SOURCE', 'ID')
       : suggest(`events park --messages${selection}`);
-  terminal.note(printable(`First, stop them with: ${park}`));
+  terminal.note(printable(`First, stop ${pronoun(messages)} with: ${park}`));
   terminal.note(
     printable(
-      `Then delete them with: ${suggest(`dlq discard --queue outbox${selection ?? ' --id ID'} --reason TEXT`)}`,
+      `Then delete ${pronoun(messages)} with: ${suggest(`dlq discard --queue outbox${selection ?? ' --id ID'} --reason TEXT`)}`,
     ),
   );
   return messages;

@@ -54,7 +54,7 @@ describe('events erase --tenant', () => {
     await h.postBoth(paid('1002'));
 
     const { notes } = await h.run(ERASE);
-    await h.runSuggested(notes.match(/(First, stop|Then delete) them.*/g)?.join('\n') ?? '');
+    await h.runSuggested(notes.match(/(First, stop|Then delete) it with.*/g)?.join('\n') ?? '');
     const erased = await h.run(`${ERASE} --yes`);
     h.release('up');
     await h.pass(30);
