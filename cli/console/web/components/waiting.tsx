@@ -125,7 +125,10 @@ function Wait({
             Latest {isWaiting(error) ? 'reason' : 'error'}
             {isSampled && ' in a sample'}, <Time at={error.at} />, from{' '}
             <a href={hrefOf(error.eventId)}>{visible(error.eventId)}</a>
-            {error.tenant !== undefined && <span class="tenant"> of tenant {visible(error.tenant)}</span>}
+            {/* A message's ID already names its tenant. */}
+            {error.tenant !== undefined && noun === 'event' && (
+              <span class="tenant"> of tenant {visible(error.tenant)}</span>
+            )}
           </p>
         </>
       )}
