@@ -30,8 +30,15 @@ export async function secretFormatOf(
   }
   if (tenant !== undefined) throw new UserError(`Pass only the source's name, ${sourceName}.`);
   if (reconciled !== undefined) return API_KEY;
-  const scheme = source?.provider.scheme;
-  return scheme && { ...scheme.secret, takesPem: scheme.kind === 'code' || scheme.kind === 'public-key' };
+  return source && { ...source.provider.scheme.secret, takesPem: takesPem(source.provider) };
+}
+
+/** The built-in presets with a `code` scheme and a shared secret. Any other verifier may need a public key. */
+const WITH_SHARED_SECRET = ['adyen', 'microsoft-graph', 'postmark', 'sslcommerz', 'twilio'];
+
+function takesPem({ name, scheme }: Source['provider']): boolean {
+  if (scheme.kind !== 'code') return scheme.kind === 'public-key';
+  return scheme.verifyAsync !== undefined || !WITH_SHARED_SECRET.includes(name);
 }
 
 /** A format that matches the API keys of every provider that can be reconciled. */

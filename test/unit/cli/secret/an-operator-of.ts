@@ -6,7 +6,8 @@ import { anOperator } from '../an-operator.ts';
 /** Runs `oncehook secret` for the one source `s`. Without a provider, the source's definition is unavailable. */
 export function anOperatorOf(provider: AnyPreset | undefined) {
   const store = aSecretStore();
-  const sources = provider && defineSources({ s: { provider, on: { '*': async () => {} } } });
+  const url = provider !== undefined && 'signsUrl' in provider.scheme && { publicUrl: 'https://example.com/s' };
+  const sources = provider && defineSources({ s: { provider, ...url, on: { '*': async () => {} } } });
   const deployment = { sourceNames: ['s'], sources: async () => sources, secrets: async () => store };
   const openDeployment = async () => deployment as unknown as Deployment;
   return {

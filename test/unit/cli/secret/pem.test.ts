@@ -1,6 +1,6 @@
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { asyncScheme, discord, github, sendgrid } from '../../../../lambda/oncehook.ts';
+import { adyen, asyncScheme, discord, github, sendgrid, twilio } from '../../../../lambda/oncehook.ts';
 import { anOperatorOf } from './an-operator-of.ts';
 
 const pemOf = (key: KeyObject): string => String(key.export({ format: 'pem', type: 'spki' })).trim();
@@ -16,6 +16,7 @@ const base64 = { ...github(), scheme: asyncScheme({ verify, secret: { encoding: 
 describe.each([[[]], [['--verbatim']]])('secret set with the flags %j', (flags) => {
   it.each([
     ['a PEM key', custom, `${PEM}\n`, PEM],
+    ["a PEM key for a verifier that replaces Twilio's", { ...twilio(), scheme: custom.scheme }, PEM, PEM],
     ['a byte order mark and CRLF', custom, `\uFEFF${PEM}\n`.replaceAll('\n', '\r\n'), PEM],
     ['indented lines', custom, `\n${PEM}\n`.replaceAll('\n', '\n  '), PEM],
     ['a chain', custom, `${PEM}\n\n${pemOf(ED)}\n`, `${PEM}\n${pemOf(ED)}`],
@@ -43,6 +44,8 @@ describe.each([[[]], [['--verbatim']]])('secret set with the flags %j', (flags) 
     ['with text after it', custom, `${PEM}\nmore`, 'not complete'],
     ['that lacks a line in the middle', custom, PEM.replace(/\n.*/, ''), 'damaged'],
     ['as a shared secret, with which anyone could sign', github(), PEM, 'shared secret'],
+    ["as Twilio's shared secret", twilio(), PEM, 'shared secret'],
+    ["as Adyen's shared secret, which is hex", adyen(), PEM, 'shared secret'],
     ['of another algorithm', discord(), PEM, 'not a valid Ed25519 public key'],
     ['with a second one, where only one fits', sendgrid(), `${PEM}\n${PEM}`, 'takes one'],
   ])('rejects a PEM key %s', async (_title, provider, stdin, message) => {
