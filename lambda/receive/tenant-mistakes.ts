@@ -1,6 +1,6 @@
 /**
- * Warns about mistakes in `findTenant` and in custom verifiers that stop tenants from being separate. Every delivery
- * still succeeds with them, so nothing else would show them.
+ * Warns about mistakes in `findTenant` and in custom verifiers that stop tenants from being separate. Real deliveries
+ * still succeed with them, so nothing else would show them.
  */
 import type { Source } from '../authoring/source.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
@@ -21,25 +21,30 @@ const SHARED_SECRET =
 const MISSING_ID =
   'findTenant returned an id that is the text of a missing value. Tenants with the same id drop each other as duplicates';
 const MISSING_SECRET =
-  'findTenant returned a secret that is the text of a missing value, so anyone can sign for the tenant';
+  'findTenant returned a secret that is the text of a missing value. It is ignored, because anyone could sign with it';
 const UNREAD_SECRETS =
   "the verifier accepted a delivery without reading `secrets`, so the delivery may also verify at every other tenant's URL";
 
-/** Creates a function that checks the result of each lookup. It compares secrets across sources, as IDs are shared by them. */
-export function createCheckTenant(telemetry: Warner): (source: string, result: TenantResult) => void {
+/**
+ * Creates a function that checks the result of each lookup, and returns it without the secrets that are missing values.
+ * It compares secrets across sources, because an ID means the same tenant in all of them.
+ */
+export function createCheckTenant(telemetry: Warner): (source: string, result: TenantResult) => TenantResult {
   const owners = new Map<string, string>();
   return (name, result) => {
-    if (result.kind !== 'found') return;
-    const { tenant, secrets } = result;
+    if (result.kind !== 'found') return result;
+    const { tenant } = result;
+    const secrets = result.secrets.filter((secret) => !isMissingValue(secret));
     const source = forTenant(name, tenant);
     if (isMissingValue(tenant)) telemetry.warn(MISSING_ID, { source });
-    if (secrets.some(isMissingValue)) telemetry.warn(MISSING_SECRET, { source });
+    if (secrets.length < result.secrets.length) telemetry.warn(MISSING_SECRET, { source });
 
     const hashes = secrets.map(sha256Hex);
     const otherTenant = hashes.map((hash) => owners.get(hash)).find((owner) => (owner ?? tenant) !== tenant);
     if (otherTenant !== undefined) telemetry.warn(SHARED_SECRET, { source, otherTenant });
     if (owners.size >= REMEMBERED_SECRETS) owners.clear();
     for (const hash of hashes) owners.set(hash, tenant);
+    return { ...result, secrets };
   };
 }
 

@@ -36,11 +36,10 @@ export function createVerifyTenant({ sources, lookUp, documents, clock, telemetr
   for (const source of sources) {
     const { name, findTenant } = source;
     if (findTenant === undefined) continue;
-    const cache = createTenantCache(async (tenantName) => {
-      const result = await lookUp(findTenant, tenantName);
-      checkTenant(name, result);
-      return result;
-    }, clock);
+    const cache = createTenantCache(
+      async (tenantName) => checkTenant(name, await lookUp(findTenant, tenantName)),
+      clock,
+    );
     prepared.set(name, { cache, provider: watchVerifier(source, telemetry) });
   }
 

@@ -45,6 +45,16 @@ describe('the result of findTenant', () => {
 
     expect(receiver.warnings).toEqual([expect.stringContaining('an id'), expect.stringContaining('a secret')]);
   });
+
+  it('does not let anyone sign with the text of a missing secret', async () => {
+    const { shops, statusOf } = await makeTenantReceiver();
+    shops.set('acme', { id: 't1', secrets: ['secret-of-acme', 'undefined'] });
+    shops.set('zeta', { id: 't2', secrets: 'null' });
+
+    const forged = [await statusOf('acme', 'undefined'), await statusOf('zeta', 'null')];
+
+    expect([forged, await statusOf('acme')]).toEqual([[401, 401], 200]);
+  });
 });
 
 describe("a tenant's custom verifier", () => {
