@@ -44,7 +44,7 @@ export async function repair(
     // An operator in a hurry adds --stop to the previous line.
     context.terminal.note('--stop applies to the whole repair, and ignores the selection.');
   }
-  await (options.stop === true ? stopRepair : resumeRepair)(name, options, context);
+  await (options.stop === true ? stopRepair(name, ids, options, context) : resumeRepair(name, options, context));
   return EXIT.done;
 }
 

@@ -1,8 +1,9 @@
 /** `events repair --stop` and `--resume`. `lambda/process/check-repair.ts` describes how the worker obeys the switch. */
-import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { forTenant, splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { hasTenants } from '../base/known-source.ts';
 import { plural, printable } from '../base/printable.ts';
 import { type SourceFilter, sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
@@ -44,8 +45,17 @@ export const everyTenant = (filter: SourceFilter): string =>
 export const suggestRedriveStopped = (source: string): string =>
   suggest(`dlq redrive --source ${source} --because stopped`);
 
-/** It does not ask, because it is urgent and `--resume` reverses it. It counts after the switch is set, to miss no claim. */
-export async function stopRepair(name: string, options: BulkOptions, context: Context): Promise<void> {
+/**
+ * It does not ask, because it is urgent and `--resume` reverses it. It counts after the switch is set, to miss no claim.
+ *
+ * The arguments after the name matter only if they start with a source and its tenant.
+ */
+export async function stopRepair(
+  name: string,
+  [first = '']: readonly string[],
+  options: BulkOptions,
+  context: Context,
+): Promise<void> {
   const { terminal, clock } = context;
   const services = await openHistory(options, context);
   await requireControl(services.deployment, 'events repair --stop', SWITCH_PROTOCOL);
@@ -54,8 +64,10 @@ export async function stopRepair(name: string, options: BulkOptions, context: Co
     by: context.operatorName(),
     at: toIso(clock.now()),
   });
+  const isQualified = hasTenants(services.deployment, withoutTenant(first));
+  const tenant = tenantOf(options) ?? (isQualified ? splitTenant(first).tenant : undefined);
   // Counting takes long in a large history.
-  (options.json === true ? terminal.note : terminal.print)(`The repair ${name} is stopped${everyTenant(options)}.`);
+  (options.json === true ? terminal.note : terminal.print)(`The repair ${name} is stopped${everyTenant({ tenant })}.`);
 
   const sources = await sourcesOf(services, name);
   const progress = await readProgress(services, sources);
@@ -66,8 +78,9 @@ export async function stopRepair(name: string, options: BulkOptions, context: Co
     terminal.note('A running attempt may still commit. Run this command again to see the result.');
   if (progress.waiting > 0) terminal.note('Each waiting repair is parked as stopped when it is due.');
   // The other tenants' repairs may be correct, so the suggested commands keep the tenant.
-  const tenant = tenantOf(options);
-  const selected = sources.map((source) => forTenant(source, tenant));
+  const selected = sources
+    .filter((source) => tenant === undefined || hasTenants(services.deployment, source))
+    .map((source) => forTenant(source, tenant));
   const own = tenant === undefined ? progress : await readProgress(services, selected);
   if (tenant !== undefined) terminal.note(`Of these, the tenant ${printable(tenant)} has: ${describeProgress(own)}`);
   for (const source of selected) {

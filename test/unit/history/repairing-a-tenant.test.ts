@@ -121,6 +121,21 @@ describe('events repair --stop --tenant', () => {
     expect(await h.balances()).toEqual({ acme: 1, acme2: 10 });
   });
 
+  it.each(['--tenant acme', '--source ledger/acme', 'ledger/acme 1001'])(
+    'suggests only the sources of that tenant for %s',
+    async (selection) => {
+      const h = await aBadRelease();
+      await h.run(REPAIR);
+      await h.workAll();
+      await (await h.deployment.sequences()).addRepairSources(['repair:tenfold:shop'], h.clock.now());
+
+      const { printed, notes } = await h.run(`events repair tenfold ${selection} --stop`);
+
+      expect(printed[0]).toBe('The repair tenfold is stopped for every tenant.');
+      expect(notes.match(/--source \S+/g)).toEqual(Array(2).fill('--source repair:tenfold:ledger/acme'));
+    },
+  );
+
   it('cannot be resumed for one tenant, and a later run suggests the redrive for only its tenant', async () => {
     const h = await aBadRelease();
     await h.run(REPAIR);
