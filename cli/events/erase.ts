@@ -35,7 +35,7 @@ export const unerasableLocations = (
     : [`results, steps and last errors in inbox rows, unless you add --inbox${isByTag ? ADD_IT_NOW : ''}`]),
   "`serialize` and `order` keys, in the sequences table and PostgreSQL's oncehook_sequences table",
   "results and messages in PostgreSQL's oncehook_events table",
-  `outbox messages, queue messages and their large bodies. Remove parked ones with: ${suggest('dlq discard --id ID --reason TEXT')}`,
+  'outbox messages, queue messages and their large bodies',
   'logs, backups, exported files and whatever your handlers stored',
 ];
 

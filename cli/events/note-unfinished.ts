@@ -33,45 +33,47 @@ export async function noteUnparkable(
     terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
 }
 
-/** Names the unfinished events and messages of an erasure, and returns the messages. It shows no error, which could quote erased data. */
+/**
+ * Names the unfinished events and messages of an erasure, and returns the messages. It shows no error, which could quote erased data.
+ *
+ * @param isConfirmed Whether the erasure follows without a question. Its tag then selects nothing by the time that the note is read.
+ */
 export async function noteUnfinished(
   services: HistoryServices,
   events: readonly KnownEvent[],
   filter: EventFilter,
+  isConfirmed: boolean,
   terminal: Terminal,
 ): Promise<readonly UnfinishedMessage[]> {
   const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
   const whole = wholeTenantOf(filter);
-  const byTag = filter.tag === undefined ? undefined : `${sourceFlags(filter)} --tag ${shellWord(filter.tag)}`;
+  const byTag =
+    filter.tag === undefined || isConfirmed ? undefined : `${sourceFlags(filter)} --tag ${shellWord(filter.tag)}`;
   const selection = whole === undefined ? byTag : sourceFlags(whole);
+  const discardOf = (command: string): string => suggest(`${command}${selection ?? ' --id ID'} --reason TEXT`);
+  function noteCommands(items: readonly unknown[], park: string, discard: string): void {
+    const stop = selection === undefined ? suggest(park, 'SOURCE', 'ID') : suggest(`${park}${selection}`);
+    terminal.note(printable(`First, stop ${pronoun(items)} with: ${stop}`));
+    terminal.note(printable(`Then delete ${pronoun(items)} with: ${discardOf(discard)}`));
+  }
+
   const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
   if (unapplied.length > 0) {
     terminal.note(
       `Not applied yet: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
     );
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
-    if (whole !== undefined) {
-      terminal.note(`First, stop ${pronoun(unapplied)} with: ${suggest(`events park${selection}`)}`);
-      terminal.note(
-        `Then delete ${pronoun(unapplied)} with: ${suggest(`dlq discard${selection} --stop-replays --reason TEXT`)}`,
-      );
-    }
+    const discard = 'dlq discard --stop-replays';
+    if (isConfirmed)
+      terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${discardOf(discard)}`));
+    else noteCommands(unapplied, 'events park', discard);
   }
 
   const messages = await readForNote(services, () => findMessagesOf(services, events, whole), terminal);
   if (messages.length === 0) return [];
   terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
-  const park =
-    selection === undefined
-      ? suggest('events park --messages', 'SOURCE', 'ID')
-      : suggest(`events park --messages${selection}`);
-  terminal.note(printable(`First, stop ${pronoun(messages)} with: ${park}`));
-  terminal.note(
-    printable(
-      `Then delete ${pronoun(messages)} with: ${suggest(`dlq discard --queue outbox${selection ?? ' --id ID'} --reason TEXT`)}`,
-    ),
-  );
+  noteCommands(messages, 'events park --messages', 'dlq discard --queue outbox');
   return messages;
 }
 

@@ -98,7 +98,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
     terminal.note(`- ${location}`);
   preview(terminal, events, previewLine);
   const withErased = await withTheirRepairs(services, [...siblings, ...found]);
-  const messages = await noteUnfinished(services, withErased, filter, terminal);
+  const messages = await noteUnfinished(services, withErased, filter, options.yes === true, terminal);
   // A tenant's discarded message keeps its last error after its event has expired.
   const hasRows = async () => withInbox && (await indexedKeysOf(services, [], whole)).length > 0;
   if (events.length === 0 && !(await hasRows())) return EXIT.done;

@@ -46,6 +46,36 @@ describe('events erase', () => {
     expect(await row()).not.toContain('503');
   });
 
+  it('suggests no command with the tag that --yes is about to erase', async () => {
+    const { run } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --reason request --yes');
+
+    expect(notes).toContain('Not consumed yet: 1 outbox message');
+    expect(notes).not.toMatch(/npx oncehook .*--tag/);
+  });
+
+  it('does not suggest parking an event whose payload --yes is about to erase', async () => {
+    const { run, deliver } = await aMailer();
+    await deliver('q1', 'paid', {}, 'queued');
+
+    const { notes } = await run('events erase --tag cus_7 --reason request --yes');
+
+    expect(notes).toContain('An erased event cannot be parked');
+    expect(notes).not.toContain('npx oncehook events park');
+  });
+
+  it("suggests commands that delete all of a tag's parked events", async () => {
+    const { run, release, deliver, parked } = await aMailer();
+    release('good', { on: { broken: () => Promise.reject(new Permanent('no plan')) } });
+    for (const id of ['e1', 'e2']) await deliver(id, 'broken', {}, 'ledger');
+
+    const { notes } = await run('events erase --tag cus_7 --reason request');
+    for (const [, command] of notes.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
+
+    expect(parked()).toEqual([]);
+  });
+
   it('says before it asks that --inbox cannot be added to a tag afterward', async () => {
     const { run } = await failedReceipts();
 
