@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { eventNameOf, withEventArguments, withOptionalEventArguments } from '../records/event-arguments.ts';
+import { eventNameOf, withEventArguments } from '../records/event-arguments.ts';
 import { MESSAGE_STATUSES } from '../records/messages.ts';
 import { withAuditOptions } from '../toolkit/audit-options.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
@@ -74,17 +74,22 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
 
   addCorrectionCommands(events, context, end);
 
-  withAuditOptions(withOptionalEventArguments(forMany('erase')).addOption(statusOption()))
+  withAuditOptions(forMany('erase').addOption(statusOption()))
+    .argument('[source]', 'source name, which can be omitted before a single ID')
+    .argument('[ids...]', 'event IDs')
     .summary('delete payloads, errors and tags from history')
     .description(
-      'Permanently deletes the payload, errors, responses, effects and tags of one event, or of all that match the filters.',
+      'Permanently deletes the payload, errors, responses, effects and tags of the named events, or of all that match the filters.',
     )
     .option('--inbox', 'also erase results, steps and errors from the inbox rows of the events and their messages')
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
     .addHelpText('after', ERASE_HELP)
-    .action(async (first: string | undefined, second: string | undefined, options: EraseOptions) =>
-      end(await erase(eventNameOf(first, second, options.tenant), options, context)),
-    );
+    .action(async (first: string | undefined, ids: readonly string[], options: EraseOptions) => {
+      const names = (ids.length === 0 ? [undefined] : ids).flatMap(
+        (id) => eventNameOf(first, id, options.tenant) ?? [],
+      );
+      end(await erase(names, options, context));
+    });
 }
 
 const HELP = `
@@ -141,5 +146,5 @@ ${EXIT_CODES}
 
 Examples:
   npx oncehook events erase stripe evt_1PqZ --reason 'contains a client secret'
-  npx oncehook events erase --tag cus_7 --reason 'deletion request 4711' --stack Webhooks
+  npx oncehook events erase --tag cus_7 --inbox --reason 'deletion request 4711' --stack Webhooks
   npx oncehook events erase --tenant acme --inbox --reason 'account closed' --stack Webhooks`;

@@ -1,5 +1,7 @@
 /** Tells an operator what is still unfinished, so that stopping or erasing a customer does not look complete. */
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
+import { groupBy } from '../base/group-by.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
 import { type SourceFilter, sourceFlags } from '../base/source-filter.ts';
@@ -75,6 +77,15 @@ export async function noteUnfinished(
   preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
   noteCommands(messages, 'events park --messages', 'dlq discard --queue outbox');
   return messages;
+}
+
+/** Ends an erasure by tag that left the inbox rows as they were. From now on, only their IDs select the events. */
+export function noteInboxLeft(events: readonly KnownEvent[], reason: string, terminal: Terminal): void {
+  terminal.note('The inbox rows keep their results, steps and last errors. To erase those too, run:');
+  for (const [source, ofSource] of groupBy(events.map(summaryOf), (event) => originalSource(event.source))) {
+    const ids = new Set(ofSource.map(({ eventId }) => eventId));
+    terminal.note(printable(`  ${suggest(`events erase --inbox --reason ${shellWord(reason)}`, source, ...ids)}`));
+  }
 }
 
 /** Ends an erasure that has left messages unfinished. The tags are gone, so its commands name the tenant or each event. */

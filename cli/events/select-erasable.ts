@@ -12,8 +12,18 @@ import { refuseWithoutTenant } from '../records/refuse-without-tenant.ts';
 import { type EventFilter, MAX_PAGE_SIZE, searchHistory } from '../records/search-history.ts';
 import { findEvent } from '../records/show-event.ts';
 
+/** @throws UserError if one of the events is not found. */
+export async function findAllNamed(
+  services: HistoryServices,
+  names: readonly EventName[],
+): Promise<readonly KnownEvent[]> {
+  const found: KnownEvent[] = [];
+  for (const name of names) found.push(...(await findNamed(services, name)));
+  return found;
+}
+
 /** The named event or, if it has expired, the repairs that outlived it. @throws UserError if there is neither. */
-export async function findNamed(services: HistoryServices, name: EventName): Promise<readonly KnownEvent[]> {
+async function findNamed(services: HistoryServices, name: EventName): Promise<readonly KnownEvent[]> {
   const sources =
     name.source === undefined
       ? services.deployment.sourceNames.map((source) => forTenant(source, name.tenant))

@@ -19,8 +19,8 @@ import { backfillEvent, planBackfill } from './backfill.ts';
 import { actOnEvents, type BulkOptions, type BulkPlan, previewAndRun, previewLine, selectionOf } from './bulk.ts';
 import { eraseEvent, eraseInboxData, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
-import { noteStillUnfinished, noteUnfinished } from './note-unfinished.ts';
-import { findMatching, findNamed, wholeTenantOf, withTheirRepairs } from './select-erasable.ts';
+import { noteInboxLeft, noteStillUnfinished, noteUnfinished } from './note-unfinished.ts';
+import { findAllNamed, findMatching, wholeTenantOf, withTheirRepairs } from './select-erasable.ts';
 import { watchFilter } from './watch-filter.ts';
 
 export type BackfillOptions = FilterOptions & BulkOptions;
@@ -59,8 +59,9 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
   return previewAndRun(plan, options, context);
 }
 
-export async function erase(name: EventName | undefined, options: EraseOptions, context: Context): Promise<ExitCode> {
+export async function erase(names: readonly EventName[], options: EraseOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
+  const [name] = names;
   const decision = auditInfoOf(options, context);
   if (hasFilter(options, name) === (name !== undefined)) {
     throw new UserError('Select the events to erase with either an event ID or filters such as --tag.');
@@ -70,7 +71,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   const whole = wholeTenantOf(filter);
   const found = await withTheirRepairs(
     services,
-    await (name === undefined ? findFiltered(services, filter, context) : findNamed(services, name)),
+    await (name === undefined ? findFiltered(services, filter, context) : findAllNamed(services, names)),
   );
   // An erased event can still have data in its inbox row.
   const withInbox = options.inbox === true;
@@ -117,6 +118,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   const { code } = await actOnEvents({ kind: 'erased', act, total: events.length }, candidates, options, context);
   if (left > 0) terminal.note(`Not erased: ${plural(left, 'inbox row')} of unfinished events or messages.`);
   noteStillUnfinished(messages, options, whole, terminal);
+  if (filter.tag !== undefined && !withInbox) noteInboxLeft(events, options.reason, terminal);
   return left === 0 ? code : EXIT.unexpected;
 }
 

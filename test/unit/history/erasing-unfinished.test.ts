@@ -136,6 +136,41 @@ describe('events erase --inbox', () => {
     expect(await json('events show a1')).toMatchObject([{ status: 'processed', result: null }]);
   });
 
+  it('is one command for all events whose tag was erased without the flag', async () => {
+    const { run, json, payAs } = await aMailer();
+    for (const id of ['a1', 'a2', 'a3']) await payAs('cus_a', id);
+    await payAs('cus_b', 'b1');
+
+    const { notes } = await run('events erase --tag cus_a --reason request --yes');
+    const commands = [...notes.matchAll(/npx oncehook (events erase .*)/g)];
+    for (const [, command] of commands) await run(`${command} --yes`);
+
+    const shown = await Promise.all(['a1', 'a2', 'a3', 'b1'].map((id) => json(`events show ${id}`)));
+    expect(commands).toHaveLength(1);
+    expect(shown.flat()).toMatchObject(
+      [null, null, null, { email: 'cus_b@example.com' }].map((result) => ({ result })),
+    );
+  });
+
+  it('is suggested after the commands that finish the messages, so that their errors are erased too', async () => {
+    const { run, services } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --reason request --yes');
+    const after = notes.slice(notes.indexOf('1 event erased'));
+    for (const [, command] of after.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
+
+    expect(JSON.stringify(await services.inbox.read('outbox:#ledger#a1#1'))).not.toContain('503');
+  });
+
+  it('erases none of several events if one of them is unknown', async () => {
+    const { run, json } = await failedReceipts();
+
+    const { code, notes } = await run('events erase ledger a1 nope --inbox --reason request --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('"nope" was not found')]);
+    expect(await json('events show a1')).toMatchObject([{ payload: 'stored' }]);
+  });
+
   it('keeps the steps of an event that can still be redriven, and exits with 2', async () => {
     const { run, steps } = await aParkedEvent();
 
