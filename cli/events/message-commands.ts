@@ -27,7 +27,7 @@ const TEXTS = {
     verb: 'Park',
     kind: 'parked',
     next: (tenant: string | undefined) =>
-      `To redrive or discard them, see: ${suggest(`dlq list --queue outbox${sourceFlags({ tenant })}`)}`,
+      `To redrive or discard a message, see: ${suggest(`dlq list --queue outbox${sourceFlags({ tenant })}`)}`,
   },
 };
 
@@ -63,6 +63,11 @@ export async function actOnMessages(
       chosen.map(({ id }) => id),
     ).print(terminal);
   terminal.note(`${countOf(chosen.length)} to ${command}.`);
+  const again = chosen.filter(({ status }) => status === 'parked').length;
+  if (again > 0)
+    terminal.note(
+      `This includes ${countOf(again)} parked earlier, in case a redrive or replay still waits in the queue.`,
+    );
   if (chosen.length === 0) return isComplete ? EXIT.done : EXIT.unexpected;
   await confirm(terminal, `${verb} ${countOf(chosen.length)}?`, yes === true);
 

@@ -237,6 +237,16 @@ describe('events park --messages', () => {
     expect((await run('events park --messages a1 --yes')).notes).toContain('Skipping 1 message: already parked');
   });
 
+  it('says why it parks a message that is already in the DLQ', async () => {
+    const { run, park, pass } = await anOutage();
+    await park('a1');
+    await pass(10);
+
+    const { notes } = await run('events park --messages --all');
+
+    expect(notes).toContain('2 messages to park.\nThis includes 1 message parked earlier, in case a redrive or replay');
+  });
+
   it('lists only the first 20 results in a terminal', async () => {
     const { pay, operate } = await aMailer();
     await pay(...Array.from({ length: 21 }, (_, n) => `e${n}`));
