@@ -15,7 +15,7 @@ import { readConsumerRows } from '../records/messages.ts';
 import { describeHeld, sampleHeld } from './held-in-inbox.ts';
 import { holdMessages } from './hold-messages.ts';
 import { withUnqueued } from './open-dlq.ts';
-import type { DeadLetter, DlqName } from './read-dead-letter.ts';
+import { type DeadLetter, type DlqName, isHeld } from './read-dead-letter.ts';
 import { listDeadLetters } from './select-messages.ts';
 
 /** @throws UserError if a queue cannot be read. */
@@ -82,15 +82,18 @@ export async function listParkedMessages(services: EventServices, queue: Message
   });
   const rows = await readConsumerRows(services, queue === 'outbox' ? [...found.keys()] : []);
   const messages = [...found.values()].map((message) => {
-    const { attempts = 0, lastError = null } = rows.get(message.key)?.row ?? {};
-    return { ...message, attempts, lastError };
+    const row = rows.get(message.key)?.row;
+    const { attempts = 0, lastError = null } = row ?? {};
+    const receivedAt = message.receivedAt === '' && row !== undefined ? toIso(row.receivedAt) : message.receivedAt;
+    return { ...message, receivedAt, attempts, lastError };
   });
   return { messages: messages.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt)), isTruncated };
 }
 
 function toParkedMessage(deadLetter: Extract<DeadLetter, { readonly kind: 'outbox' }>): ParkedMessage {
   const { identity, name, target, reason, createdAt, message } = deadLetter;
-  const emittedAt = createdAt ?? message.sentAt;
+  // A held message is not in the DLQ, so only its inbox row tells when it was emitted.
+  const emittedAt = isHeld(message) ? undefined : (createdAt ?? message.sentAt);
   return {
     key: identity,
     ...splitKey(eventOfMessage(name.id)),

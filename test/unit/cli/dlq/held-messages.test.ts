@@ -50,6 +50,7 @@ async function aReceipt() {
     stage,
     deployment,
     put,
+    createdAt,
     state: async (id = ID) => messageStateOf((await inbox.read(consumerKey(id)))?.row, clock.now()),
     hold: (id = ID) =>
       inbox.messages.hold({ id, topic: 'receipt', createdAt }, { at: clock.now(), by: 'ada', reason: 'x' }, days(14)),
@@ -190,6 +191,16 @@ describe('a held message', () => {
 
     expect([code, printed.length]).toEqual([exit, 1]);
     expect(notes).toContain('Held messages were not checked.');
+  });
+
+  it('is listed in the console with the time of its emission, not of its hold', async () => {
+    const { api, round, hold, createdAt } = await aReceipt();
+    await hold();
+    await api('redrive', { queue: 'outbox', keys: [ID] });
+    await round();
+    await hold();
+
+    expect(await api('parked-messages?queue=outbox')).toMatchObject({ messages: [{ receivedAt: toIso(createdAt) }] });
   });
 
   it('is counted, listed, redriven and discarded in the console', async () => {
