@@ -143,7 +143,9 @@ async function noteOtherRepairs(
   );
   for (const [source, repairs] of groupBy(others, (each) => forTenant(withoutTenant(each.source), tenant))) {
     const applied = repairs.filter(({ status }) => status === 'processed').length;
-    terminal.note(`  ${printable(source)}: ${applied} applied, ${repairs.length - applied} unfinished`);
+    const stopped = repairs.filter(({ parkReason }) => parkReason === 'stopped').length;
+    const counts = `${applied} applied, ${repairs.length - applied - stopped} unfinished`;
+    terminal.note(`  ${printable(source)}: ${counts}${stopped === 0 ? '' : `, ${stopped} parked as stopped`}`);
   }
   terminal.note('This repair runs in addition to them. To undo one on only its own events, pass it as --source.');
 }

@@ -127,6 +127,16 @@ describe('events repair --source repair:OLD:SOURCE', () => {
       expect((await h.run(line)).notes).not.toContain('other repairs');
   });
 
+  it('does not count the stopped repairs of another name as unfinished', async () => {
+    const h = await aWrongRepair();
+    await h.run(STOP);
+    await h.workAll();
+
+    const { notes } = await h.run('events repair tenfold-2 --source ledger --release bad');
+
+    expect(notes).toContain('repair:tenfold:ledger: 1 applied, 0 unfinished, 1 parked as stopped\n');
+  });
+
   it("says why the events' own release matches nothing", async () => {
     const h = await aWrongRepair();
     await h.run(STOP);
