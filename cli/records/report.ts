@@ -101,7 +101,7 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
     ['responses', hasBodies ? 'stored (print them with --responses)' : null],
     ['payload', event.payload === 'stored' ? 'stored (print it with --body)' : event.payload],
     ['sha256', inbox?.bodyHash ?? null],
-    ['dedup ends', inbox?.expiresAt ?? null],
+    ['dedup ends', inbox?.expiresAt ?? (event.repair !== undefined && event.status === 'processed' ? 'never' : null)],
     ['expires', event.expiresAt ?? 'not in this status'],
   ];
   return [

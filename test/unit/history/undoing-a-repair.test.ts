@@ -137,6 +137,14 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     expect(notes).toContain('repair:tenfold:ledger: 1 applied, 0 unfinished, 1 parked as stopped\n');
   });
 
+  it('shows that an applied repair is deduplicated forever, although its history expires', async () => {
+    const h = await aWrongRepair();
+
+    const { printed } = await h.run('events show repair:tenfold:ledger b1');
+
+    expect(printed.join('\n')).toMatch(/dedup ends {2}never\n {2}expires +20/);
+  });
+
   it("says why the events' own release matches nothing", async () => {
     const h = await aWrongRepair();
     await h.run(STOP);
