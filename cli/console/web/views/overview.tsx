@@ -136,7 +136,7 @@ function Totals({ sources }: { readonly sources: readonly SourceTraffic[] }): VN
     <ul class="figures">
       <Figure label="Received" value={received} note="Verified events" />
       <Figure label="Dedup hits" value={duplicates} note={share} />
-      <Figure label="Failed attempts" value={total('failed')} note="Retried or parked" />
+      <Figure label="Failed attempts" value={total('failed')} note="Excludes repairs and messages" />
       <Figure
         label="Rejected"
         value={total('rejected')}
