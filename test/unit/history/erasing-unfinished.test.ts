@@ -33,8 +33,8 @@ describe('events erase', () => {
 
   it('ends with commands that still stop a message after its tag has been erased', async () => {
     const { run, api, pass, services } = await failedReceipts();
-    const row = async () => JSON.stringify(await services.inbox.read('outbox:#ledger#a1#1'));
-    expect(await row()).toContain('503');
+    const lastError = async () => (await services.inbox.read('outbox:#ledger#a1#1'))?.row.lastError?.message;
+    expect(await lastError()).toBe('503');
 
     const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
     const after = notes.slice(notes.indexOf('1 event erased'));
@@ -43,7 +43,7 @@ describe('events erase', () => {
     await pass(10);
 
     expect(api.sent).toEqual(['ledger#b1#1']);
-    expect(await row()).not.toContain('503');
+    expect(await lastError()).toBe('erased');
   });
 
   it('suggests no command with the tag that --yes is about to erase', async () => {
@@ -159,7 +159,8 @@ describe('events erase --inbox', () => {
     const after = notes.slice(notes.indexOf('1 event erased'));
     for (const [, command] of after.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
 
-    expect(JSON.stringify(await services.inbox.read('outbox:#ledger#a1#1'))).not.toContain('503');
+    const row = (await services.inbox.read('outbox:#ledger#a1#1'))?.row;
+    expect(row?.lastError?.message).toBe('erased');
   });
 
   it('erases none of several events if one of them is unknown', async () => {
