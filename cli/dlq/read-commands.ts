@@ -56,7 +56,9 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
     return interruption.aborted;
   });
   if (wasInterrupted) {
-    terminal.note(`${listed} of about ${Math.max(depth, listed)}. Interrupted: the remaining messages were not read.`);
+    terminal.note(
+      `Listed ${listed} of about ${Math.max(depth, listed)}. Interrupted: the remaining messages were not read.`,
+    );
     return EXIT.unexpected;
   }
   if (listed === 0 && missed === undefined) {
@@ -66,7 +68,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const isAll = !isFiltered(options);
   const name = options.queue === 'events' ? 'the DLQ' : `the DLQ of the ${options.queue} queue`;
   const none = isAll ? `No messages are visible in ${name}.` : `No visible messages match, of about ${depth}`;
-  terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
+  terminal.note(listed === 0 ? none : `Listed ${listed} of about ${Math.max(depth, listed)}.`);
   await noteOtherQueues(services, options.queue, terminal);
   if (missed === undefined) return EXIT.done;
   terminal.note(missed);

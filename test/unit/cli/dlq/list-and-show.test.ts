@@ -19,7 +19,7 @@ describe('dlq list', () => {
     expect(code).toBe(0);
     expect(json().map(({ eventId }) => eventId)).toEqual(Array.from({ length: 25 }, (_, n) => `evt_${n}`));
     expect(dlq().visible()).toEqual(all());
-    expect(noted.at(-1)).toBe('25 of about 25');
+    expect(noted.at(-1)).toBe('Listed 25 of about 25.');
   });
 
   it("shows each message's park reason and error, but not its body", async () => {
@@ -58,7 +58,10 @@ describe('dlq list', () => {
 
     const { noted } = await run('list');
 
-    expect(noted.slice(1)).toEqual(['1 of about 3', expect.stringContaining('2 messages in the DLQ were not read')]);
+    expect(noted.slice(1)).toEqual([
+      'Listed 1 of about 3.',
+      expect.stringContaining('2 messages in the DLQ were not read'),
+    ]);
   });
 
   it('reports an interruption instead of hidden messages, and releases every message', async () => {
@@ -70,7 +73,7 @@ describe('dlq list', () => {
 
     expect([code, operator.noted.slice(1)]).toEqual([
       2,
-      ['10 of about 12. Interrupted: the remaining messages were not read.'],
+      ['Listed 10 of about 12. Interrupted: the remaining messages were not read.'],
     ]);
     expect(dlq().visible()).toHaveLength(12);
   });
@@ -82,7 +85,7 @@ describe('dlq list', () => {
 
     const code = await operator.run('dlq', 'list', '--max', '3');
 
-    expect([code, operator.noted.at(-1)]).toEqual([0, '3 of about 12']);
+    expect([code, operator.noted.at(-1)]).toEqual([0, 'Listed 3 of about 12.']);
   });
 
   it('names the outbox queue when its DLQ is empty, because an event may be parked in another', async () => {
