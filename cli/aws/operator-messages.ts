@@ -79,7 +79,9 @@ export function createOperatorMessages(dynamoTable: DynamoTable, createToken: ()
      */
     hold(message: CommittedMessage, action: OperatorAction, window: DedupWindow): Promise<MessageChange> {
       const plan: Plan = (target, row, state) => {
-        if (row !== undefined && state === 'parked') return buildParkAgain(target, row, action);
+        // A redrive has taken the dead letter, so only a hold lets the `dlq` commands find the message.
+        if (row !== undefined && state === 'parked')
+          return (row.lastRedrive?.isCurrent === true ? buildHold : buildParkAgain)(target, row, action);
         if (row !== undefined) return state === 'waiting' ? buildHold(target, row, action) : undefined;
         const isTooOld = mayBeForgotten({ receivedAt: message.createdAt }, action.at, window);
         return isTooOld ? undefined : buildCreateHeld(target, message, action);

@@ -63,8 +63,8 @@ export interface RowNotes {
   readonly discard?: Discard | undefined;
   /**
    * The payload that `dlq redrive` last sent. `sparesUpTo` is the SQS timestamp of the newest dead letter that a redrive
-   * has left, or 0. `isCurrent` is false once the row has a new claim token. Only `dlq discard` decides by it; see
-   * `cli/dlq/waiting-replay.ts`.
+   * has left, or 0. `isCurrent` is false once the row has a new claim token. Only the CLI decides by it; see
+   * `cli/dlq/waiting-replay.ts` and `cli/aws/operator-messages.ts`.
    */
   readonly lastRedrive?:
     | { readonly hash: string; readonly sparesUpTo: EpochMs; readonly isCurrent: boolean }

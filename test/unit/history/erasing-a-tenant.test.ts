@@ -1,6 +1,6 @@
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
-import { hmac } from '../../../lambda/oncehook.ts';
+import { hmac, Permanent } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { SHOP } from '../receive/a-receiver.ts';
@@ -63,6 +63,23 @@ describe('events erase --tenant', () => {
     expect([erased.code, erased.notes]).toEqual([0, expect.not.stringMatching(/Not (applied|consumed) yet/)]);
     expect(notes).not.toContain('acme2');
     expect(h.api.sent).toEqual(['ledger/acme2#1001#1', 'ledger/acme2#1002#1']);
+  });
+
+  it.each([0, 1000])('stops and deletes a message that was redriven %i ms earlier', async (elapsed) => {
+    const h = await aTenantLedger();
+    h.api.fail(() => new Permanent('the mailbox is full'));
+    await h.payFor('acme', '1001');
+    await h.consume();
+    h.api.recover();
+    await h.run('dlq redrive --queue outbox --all');
+    h.clock.advance(elapsed);
+
+    await h.run('events park --messages --tenant acme --reason closed --yes');
+    await h.run('dlq discard --queue outbox --tenant acme --stop-replays --reason closed --yes');
+    const { code } = await h.run(`${ERASE} --yes`);
+    await h.pass(10);
+
+    expect([code, h.api.sent, h.inQueue('outbox'), h.inQueue('outboxDlq')]).toEqual([0, [], [], []]);
   });
 
   it('ends with three commands, however many messages it leaves', async () => {
