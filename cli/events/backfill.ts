@@ -17,7 +17,7 @@ import { ruleFor } from '../../lambda/receive/rule-for.ts';
 import { sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type RecordedEvent, splitKey } from '../records/event-summary.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, statusOf } from '../records/event-summary.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
 import type { Candidate, Skip } from './bulk.ts';
@@ -63,11 +63,26 @@ function verdictOf(
   window: DedupWindow,
   now: EpochMs,
 ): BackfillVerdict {
-  const source = sources && withTenants(sources).get(splitKey(record.key).source);
-  if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined)) return 'no-handler';
+  if (!mayHaveHandler(record, sources)) return 'no-handler';
   if (record.bodyHash === undefined) return 'no-payload';
   const isTooOld = now >= (record.backfillUntil ?? Number.POSITIVE_INFINITY) || mayBeForgotten(record, now, window);
   return isTooOld ? 'too-old' : 'eligible';
+}
+
+function mayHaveHandler(record: HistoryRecord, sources: Sources | undefined): boolean {
+  if (sources === undefined) return true;
+  const source = withTenants(sources).get(splitKey(record.key).source);
+  return source !== undefined && ruleFor(source, record) !== undefined;
+}
+
+/** The ignored events that a backfill may have queued. It leaves no record, but it skips events without a handler. */
+export async function findPossiblyBackfilled(
+  { deployment }: HistoryServices,
+  events: readonly KnownEvent[],
+): Promise<readonly KnownEvent[]> {
+  const ignored = events.filter((event) => statusOf(event) === 'ignored');
+  const sources = ignored.length === 0 ? undefined : await deployedSources(deployment);
+  return ignored.filter(({ record }) => record !== undefined && mayHaveHandler(record, sources));
 }
 
 /** Queues an eligible event with its original receipt time. @returns `false` if its payload is gone by now. */

@@ -5,7 +5,7 @@ import { days, plus } from '../../lambda/core/time.ts';
 import { type SourceFilter, sourceFlags } from '../base/source-filter.ts';
 import { suggest } from '../base/suggest.ts';
 import type { HistoryServices } from '../records/event-services.ts';
-import { type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
+import { type EventStatus, type KnownEvent, statusOf, summaryOf } from '../records/event-summary.ts';
 import { keysOf } from '../records/find-repairs.ts';
 import { searchHistory } from '../records/search-history.ts';
 import { indexedKeysOf } from '../records/unfinished-messages.ts';
@@ -104,7 +104,9 @@ export async function eraseInboxData(
   whole: SourceFilter | undefined,
 ): Promise<number> {
   const { inbox } = services;
-  const discarded = new Set(events.flatMap((event) => (statusOf(event) === 'discarded' ? keysOf(event) : [])));
+  const keysIn = (status: EventStatus) => new Set(events.filter((event) => statusOf(event) === status).flatMap(keysOf));
+  // An event that was cleared for a replay reads `queued`. Any other cleared event has no steps, and nothing waits for it.
+  const [discarded, cleared] = [keysIn('discarded'), keysIn('cleared')];
   const keys = new Set([
     ...events.flatMap(keysOf),
     ...events.flatMap((event) => summaryOf(event).messages ?? []).map(({ id }) => consumerKey(id)),
@@ -116,7 +118,10 @@ export async function eraseInboxData(
     if (seen === undefined || seen.row.markerOf !== undefined) continue;
     const { row } = seen;
     const isOver =
-      isFinished(row) || row.discard?.isCurrent === true || (row.status === 'parked' && discarded.has(key));
+      isFinished(row) ||
+      row.discard?.isCurrent === true ||
+      (row.status === 'parked' && discarded.has(key)) ||
+      (row.status === 'cleared' && cleared.has(key));
     if (!isOver || !(await inbox.eraseResults(seen))) left += 1;
   }
   return left;

@@ -12,6 +12,7 @@ import { countOf, nameOf } from '../records/report.ts';
 import { type EventFilter, searchHistory } from '../records/search-history.ts';
 import { findMessagesOf, type UnfinishedMessage } from '../records/unfinished-messages.ts';
 import { preview } from '../toolkit/bulk.ts';
+import { findPossiblyBackfilled } from './backfill.ts';
 import { wholeTenantOf } from './select-erasable.ts';
 import { readForNote } from './select-messages.ts';
 
@@ -70,6 +71,18 @@ export async function noteUnfinished(
       terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${discardOf(discard)}`));
     else noteCommands(unapplied, 'events park', discard);
   }
+  const backfilled = (await findPossiblyBackfilled(services, events)).map(summaryOf);
+  if (backfilled.length > 0) {
+    terminal.note(
+      `Possibly queued by a backfill: ${countOf(backfilled.length)}. If you have run one, let it finish first, because erasing does not stop it.`,
+    );
+    preview(terminal, backfilled, (event) => line(event.status, nameOf(event)));
+  }
+  const cleared = events.map(summaryOf).filter(({ status }) => status === 'cleared');
+  if (cleared.length > 0) {
+    terminal.note(`Cleared: ${countOf(cleared.length)}. A cleared event is applied if it is delivered again.`);
+    preview(terminal, cleared, (event) => line(event.status, nameOf(event)));
+  }
 
   const messages = await readForNote(services, () => findMessagesOf(services, events, whole), terminal);
   if (messages.length === 0) return [];
@@ -97,7 +110,7 @@ export function noteStillUnfinished(
 ): void {
   if (messages.length === 0) return;
   terminal.note(
-    `Warning: erasing did not stop or delete ${plural(messages.length, 'outbox message')}${whole === undefined ? ', and --tag no longer selects the events' : ''}. Run these commands:`,
+    `Warning: erasing did not stop or delete ${plural(messages.length, 'outbox message')}${whole === undefined ? ', and --tag no longer selects the events' : ''}. Run these commands in order:`,
   );
   const why = `--reason ${shellWord(reason)}`;
   if (whole !== undefined) {

@@ -91,6 +91,21 @@ describe('events erase', () => {
     expect((await run('events erase e1 --reason request')).notes).toMatch(/cannot be stopped, because .*webhooks/);
   });
 
+  it('names an ignored event that a backfill may have queued, but not one without a handler', async () => {
+    const { run, deliver, release } = await aMailer();
+    await deliver('e1', 'new', {}, 'ledger');
+    await deliver('e2', 'other', {}, 'ledger');
+    release('next', { on: { new: mail('welcome') } });
+    await run('events backfill --yes');
+
+    const { code, notes } = await run('events erase --tag cus_7 --reason request --yes');
+
+    expect([code, notes]).toEqual([
+      0,
+      expect.stringMatching(/backfill: 1 event.*\n +ignored +ledger e1\n2 events erased/),
+    ]);
+  });
+
   it('names a queued event, which events park says that it could not stop', async () => {
     const { run, deliver } = await aMailer();
     await deliver('q1', 'paid', {}, 'queued');
@@ -178,6 +193,18 @@ describe('events erase --inbox', () => {
     const { code, notes } = await run('events erase e1 --inbox --reason request --yes');
 
     expect([code, notes, await steps()]).toEqual([2, expect.stringContaining('Not erased: 1 inbox row'), ['contact']]);
+  });
+
+  it('erases the last error of a cleared event, and says that a resend would apply it', async () => {
+    const { run, release, pay, services } = await aMailer();
+    release('down', { on: { paid: () => Promise.reject(new Error('no jo@example.com')) }, onFailure: 'ask-provider' });
+    await pay('e1');
+    await run('inbox clear ledger e1 --reason mistake --yes');
+
+    const { code, notes } = await run('events erase e1 --inbox --reason request --yes');
+
+    expect([code, notes]).toEqual([0, expect.stringMatching(/Cleared: 1 event.*\n +cleared +ledger e1\n/)]);
+    expect(JSON.stringify(await services.inbox.read('ledger#e1'))).not.toContain('jo@example.com');
   });
 
   it('keeps the steps of an event that was attempted again after its row was read', async () => {
