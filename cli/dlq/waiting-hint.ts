@@ -1,4 +1,4 @@
-import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { eventOfMessage, inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { forTenant, tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
@@ -10,7 +10,7 @@ import { splitKey, summaryOf } from '../records/event-summary.ts';
 import { isOwnSource } from '../records/find-event.ts';
 import { withConsumerStatus } from '../records/messages.ts';
 import { resolveTag } from '../records/resolve-tag.ts';
-import { describeOtherReader, findMatchingMessages } from '../records/unfinished-messages.ts';
+import { describeOtherReader, findMatchingMessages, findMessagesBeside } from '../records/unfinished-messages.ts';
 import { noteOtherQueues } from './parked-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
 
@@ -64,6 +64,7 @@ async function pointToMessages(
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
   const { deployment, inbox } = services;
+  if (queue === 'outbox') await pointToPark(services, id, terminal);
   const keys = queue === 'events' ? keysOf(deployment, filter, id) : [];
   const parked = await Promise.all(keys.map((key) => inbox.read(key)))
     .then((rows) => rows.flatMap((row) => (row === undefined ? [] : summaryOf({ record: undefined, inbox: row }))))
@@ -78,6 +79,24 @@ async function pointToMessages(
     terminal.note(printable(`The event's message ${topic} is parked. See: ${command}`));
   }
   if (parked.length === 0) await noteOtherQueues(services, queue, terminal);
+}
+
+/** A message reaches the DLQ only when it is parked, so the discard of a waiting one finds nothing. */
+async function pointToPark(services: EventServices, id: string, terminal: Pick<Terminal, 'note'>): Promise<void> {
+  const event = eventOfMessage(id);
+  if (!event.includes('#')) return;
+  const messages = await describeOtherReader(services)
+    .then((other) => (other === undefined ? findMessagesBeside(services, [id]) : []))
+    .catch((error: unknown) => {
+      if (isExpectedError(error)) return [];
+      throw error;
+    });
+  if (!messages.some((message) => message.id === id && message.status !== 'parked')) return;
+  const { source, eventId } = splitKey(event);
+  const park = suggest('events park --messages', source, eventId);
+  terminal.note(
+    printable(`This message is still waiting. To move its event's messages to the DLQ, first run: ${park}`),
+  );
 }
 
 /** The inbox keys that `id` can mean in the selected sources. It may already start with a source, and with a tenant. */

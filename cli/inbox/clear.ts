@@ -115,7 +115,7 @@ function statusConsequence(
     case 'superseded':
       return appliedAs === undefined
         ? [
-            `A newer event for the same resource holds the sequence, so this one will be superseded again, unless you have run: ${suggest('sequence reset --reason TEXT', source, eventId)}`,
+            `A newer event for the same resource holds the sequence, so this one will be superseded again. To prevent that, run this before you clear or replay it: ${suggest('sequence reset --reason TEXT', source, eventId)}`,
           ]
         : [
             `The same change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +

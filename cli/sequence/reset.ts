@@ -36,6 +36,11 @@ export async function planReset(
   sequences: OperatorSequences,
   record: InboxRecord | undefined,
 ): Promise<readonly PlannedReset[]> {
+  if (record?.row.status === 'cleared') {
+    throw new UserError(
+      'The event is cleared. Reset the sequence once the event has been superseded again. Nothing was changed.',
+    );
+  }
   if (record?.conflicts === undefined) {
     throw new UserError(
       'No sequence is recorded as superseding this event. If an earlier release superseded it, replay it first. Nothing was changed.',

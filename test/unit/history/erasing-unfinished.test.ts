@@ -76,6 +76,14 @@ describe('events erase', () => {
     expect(parked()).toEqual([]);
   });
 
+  it('suggests a discard that names the skipped park if the message is still waiting', async () => {
+    const { run } = await failedReceipts();
+
+    const { code, notes } = await run('dlq discard --queue outbox --id ledger#a1#1 --reason request --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('npx oncehook events park ledger a1 --messages ')]);
+  });
+
   it('says before it asks that --inbox cannot be added to a tag afterward', async () => {
     const { run } = await failedReceipts();
 

@@ -54,6 +54,15 @@ it('sequence reset works when history is off, and suggests inbox clear', async (
   });
 });
 
+it('inbox clear says that a reset must come first, and a later reset says how to continue', async () => {
+  const h = await frozen();
+
+  const cleared = await h.run('inbox clear shop e6 --reason test --yes');
+
+  expect(cleared.notes).toContain('before you clear or replay it: npx oncehook sequence reset');
+  expect((await h.run(RESET)).notes).toContain('Reset the sequence once the event has been superseded again');
+});
+
 it.each([
   ['sequence reset shop e6 --yes', '--reason'],
   ['sequence reset shop e6 --reason test', 'Nothing was changed'],
