@@ -8,7 +8,16 @@ import { matchesSource, splitSourceFilter } from '../base/source-filter.ts';
 import { type EventName, eventNameOf, withEventArguments } from '../records/event-arguments.ts';
 import { isOwnSource } from '../records/find-event.ts';
 import { listInbox, sampleInbox } from '../records/list-rows.ts';
-import { LIST_HEADER, listedAsJson, listedAsText, rowAsJson, rowAsText } from '../records/row-report.ts';
+import {
+  countByKind,
+  kindOfRow,
+  LIST_HEADER,
+  listedAsJson,
+  listedAsText,
+  type RowKind,
+  rowAsJson,
+  rowAsText,
+} from '../records/row-report.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
 import { type ClearOptions, clear } from './clear-command.ts';
@@ -94,7 +103,8 @@ Examples:
   npx oncehook inbox show outbox: 'stripe#evt_1PqZ#1' --stack Webhooks --json`;
 
 const LIST_HELP = `
-Results are unordered and eventually consistent.
+Results are unordered and eventually consistent. A discarded row is stored as parked, so --status parked
+includes it, and its JSON has that status.
 
 Exit codes:
   0  success, even if the list is empty
@@ -148,19 +158,19 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const pages = listInbox(inbox, { status, hasKey, contains, all, seen });
   if (all) await agreeToScan(deployment, options, context);
 
-  let listed = 0;
+  const listed: RowKind[] = [];
   reading: for await (const page of pages) {
     for (const row of page) {
-      if (listed === limit) break reading;
-      if (listed === 0 && options.json !== true) terminal.print(LIST_HEADER);
-      listed += 1;
+      if (listed.length === limit) break reading;
+      if (listed.length === 0 && options.json !== true) terminal.print(LIST_HEADER);
+      listed.push(kindOfRow(row));
       terminal.print(options.json === true ? stringifyJson(listedAsJson(row)) : listedAsText(row));
     }
   }
-  if (listed === 0) {
+  if (listed.length === 0) {
     if (!all && seen.isEmpty() && (source ?? tenant ?? status) !== undefined) await sampleInbox(inbox, seen);
     seen.explain(terminal);
   }
-  terminal.note(listed === 0 ? 'No matching events.' : `${listed} ${listed === 1 ? 'event' : 'events'}`);
+  terminal.note(listed.length === 0 ? 'No matching events.' : countByKind(listed));
   return EXIT.done;
 }

@@ -113,7 +113,7 @@ export function splitKey(key: string): Pick<EventSummary, 'source' | 'eventId'> 
  * one is waiting.
  */
 export function statusOf({ record, inbox }: KnownEvent): EventStatus {
-  if (record === undefined) return inbox.row.discard?.isCurrent === true ? 'discarded' : inbox.row.status;
+  if (record === undefined) return statusOfRow(inbox.row);
   const { state } = record;
   const status = inbox?.row.status;
   if (status === undefined) return state === 'accepted' || state === 'finished' ? 'archived' : state;
@@ -121,6 +121,10 @@ export function statusOf({ record, inbox }: KnownEvent): EventStatus {
   if (state === 'discarded' || state === 'parked') return state;
   return state === 'queued' && (status === 'cleared' || isRedriven(record, inbox)) ? 'queued' : status;
 }
+
+/** A discarded row is stored as `parked`, so that earlier releases honor the discard. */
+export const statusOfRow = ({ status, discard }: InboxRow): EventStatus =>
+  discard?.isCurrent === true ? 'discarded' : status;
 
 const isRedriven = ({ redrivenAt = epochMs(0) }: HistoryRecord, inbox: InboxRecord | undefined): boolean =>
   inbox?.row.status === 'parked' && redrivenAt >= (inbox.row.failedAt ?? 0);

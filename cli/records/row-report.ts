@@ -1,11 +1,14 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { MAX_ROW_TYPE_CHARACTERS } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
-import { abridged, printable, shellWord } from '../base/printable.ts';
-import { nextAttemptOf, retryUntilOf } from './event-summary.ts';
+import { abridged, plural, printable, shellWord } from '../base/printable.ts';
+import { nextAttemptOf, retryUntilOf, splitKey, statusOfRow } from './event-summary.ts';
 import { describeSupersession, supersessionsOf } from './sequence-report.ts';
 import { markCut, shownError } from './shown-text.ts';
 
@@ -36,7 +39,7 @@ export const rowAsJson = ({ row, processedAt, result, lastError, history, confli
 /** Formats a row for `inbox show`, one field per line. */
 export function rowAsText({ row, processedAt, result, lastError, history, conflicts }: InboxRecord): readonly string[] {
   const lines: (readonly [string, string | undefined])[] = [
-    ['status', row.status],
+    ['status', statusOfRow(row)],
     ...supersessionsOf({ conflicts }).map((each) => ['because', describeSupersession(each)] as const),
     ['type', markCut(row.type, MAX_ROW_TYPE_CHARACTERS)],
     ['received', toIso(row.receivedAt)],
@@ -72,9 +75,29 @@ export function listedAsText(listed: ListedRow): string {
   const error = lastError === undefined ? '' : `  ${shownError(lastError)}`;
   const tries = String(row.attempts).padStart(5);
   return printable(
-    `${row.status.padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${markCut(row.type, MAX_ROW_TYPE_CHARACTERS)})${returned}${error}`,
+    `${statusOfRow(row).padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${markCut(row.type, MAX_ROW_TYPE_CHARACTERS)})${returned}${error}`,
   );
 }
+
+const ROW_KINDS = ['event', 'repair', 'outbox message', 'alsoOnce name'] as const;
+export type RowKind = (typeof ROW_KINDS)[number];
+
+/** What a row records, according to its key. */
+export function kindOfRow(listed: ListedRow): RowKind {
+  const source = withoutTenant(splitKey(listed.kind === 'unreadable' ? listed.key : listed.record.row.key).source);
+  if (source === OUTBOX_SOURCE) return 'outbox message';
+  if (source.startsWith(ALSO_SOURCE)) return 'alsoOnce name';
+  return isRepairSource(source) ? 'repair' : 'event';
+}
+
+/** For example, `2 events and 1 outbox message`. */
+export const countByKind = (kinds: readonly RowKind[]): string =>
+  new Intl.ListFormat('en').format(
+    ROW_KINDS.flatMap((kind) => {
+      const { length } = kinds.filter((each) => each === kind);
+      return length === 0 ? [] : plural(length, kind);
+    }),
+  );
 
 export const listedAsJson = (listed: ListedRow) =>
   listed.kind === 'unreadable'

@@ -5,6 +5,7 @@ import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { INBOX } from '../../contract.ts';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import type { InboundEvent } from '../../core/event.ts';
+import { ERASED_MESSAGE } from '../../core/failure.ts';
 import { generationAfterClear } from '../../core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord } from '../../core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
@@ -105,7 +106,7 @@ export const buildNoteSpare = (table: string, key: string, sentAt: EpochMs): Upd
  * attempt that such a delivery has started since the row was read.
  */
 export function buildEraseResults(table: string, { row, lastError }: InboxRecord): UpdateItemCommandInput {
-  const error = lastError && { name: lastError.name, message: 'erased', at: lastError.at };
+  const error = lastError && { name: lastError.name, message: ERASED_MESSAGE, at: lastError.at };
   return {
     TableName: table,
     Key: encodeItem({ id: row.key }),
