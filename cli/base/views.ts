@@ -65,12 +65,17 @@ export interface Alarm {
 
 /** The approximate size of each dead-letter queue. */
 export interface QueueDepths {
-  /** Parked events. */
+  /** Parked events and repairs. */
   readonly deadLetters: number;
   /** Parked outbox messages. */
   readonly outbox: number;
   /** Parked outbound webhooks. */
   readonly deliveries: number;
+}
+
+export interface ParkedCounts extends QueueDepths {
+  /** Whether `deadLetters` can include repairs. */
+  readonly hasRepairs: boolean;
 }
 
 /** The outbox messages that an operator has parked, and that are not in the DLQ yet. */

@@ -8,7 +8,7 @@ import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
-import type { MessageQueue, ParkedMessage, ParkedMessages, QueueDepths } from '../base/views.ts';
+import type { MessageQueue, ParkedCounts, ParkedMessage, ParkedMessages } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { readConsumerRows } from '../records/messages.ts';
@@ -19,26 +19,40 @@ import { type DeadLetter, type DlqName, isHeld } from './read-dead-letter.ts';
 import { listDeadLetters } from './select-messages.ts';
 
 /** @throws UserError if a queue cannot be read. */
-export async function countParked(deployment: Deployment): Promise<QueueDepths> {
+export async function countParked(deployment: Deployment): Promise<ParkedCounts> {
   const depthOf = async (queue: DlqName): Promise<number> => (await deployment.queue(`${queue}Dlq`)).depth();
   const [deadLetters, outbox, deliveries] = await Promise.all([
     depthOf('events'),
     depthOf('outbox'),
     deployment.hasDeliveries ? depthOf('deliveries') : 0,
   ]);
-  return { deadLetters, outbox, deliveries };
+  return { deadLetters, outbox, deliveries, hasRepairs: deadLetters > 0 && (await hasRunRepairs(deployment)) };
+}
+
+/** It only chooses a noun, so an operator who may not read the inbox still gets the counts. */
+async function hasRunRepairs(deployment: Deployment): Promise<boolean> {
+  try {
+    return (await (await deployment.sequences()).repairSources()).length > 0;
+  } catch (error) {
+    if (!isExpectedError(error)) throw error;
+    return false;
+  }
 }
 
 /** One line for each dead-letter queue that is not empty, other than `except`, with the command that lists it. */
-export function describeParked({ deadLetters, outbox, deliveries }: QueueDepths, except?: DlqName): readonly string[] {
+export function describeParked(
+  { deadLetters, outbox, deliveries, hasRepairs }: ParkedCounts,
+  except?: DlqName,
+): readonly string[] {
+  const orRepairs = deadLetters === 1 ? ' or repair' : ' or repairs';
   const queues = [
-    ['events', deadLetters, 'event', ''],
-    ['outbox', outbox, 'outbox message', ' --queue outbox'],
-    ['deliveries', deliveries, 'outbound webhook', ' --queue deliveries'],
+    ['events', deadLetters, `${plural(deadLetters, 'event')}${hasRepairs ? orRepairs : ''}`, ''],
+    ['outbox', outbox, plural(outbox, 'outbox message'), ' --queue outbox'],
+    ['deliveries', deliveries, plural(deliveries, 'outbound webhook'), ' --queue deliveries'],
   ] as const;
   return queues
     .filter(([queue, count]) => count > 0 && queue !== except)
-    .map(([, count, noun, option]) => `Parked: about ${plural(count, noun)}. See: ${suggest(`dlq list${option}`)}`);
+    .map(([, , counted, option]) => `Parked: about ${counted}. See: ${suggest(`dlq list${option}`)}`);
 }
 
 /** Points from a list of one dead-letter queue to the others. */

@@ -18,8 +18,8 @@ import {
   asJsonLine,
   countOf,
   detailAsLines,
-  EVENTS_HEADER,
   eventAsJson,
+  eventsHeader,
   summaryAsLine,
   withTenantField,
 } from '../records/report.ts';
@@ -40,10 +40,15 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
   const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal));
   let listed = 0;
+  let hasRepairs = false;
   let cursor: string | undefined;
   do {
     const page = await listEvents(services, { ...filter, cursor, limit: options.limit - listed });
-    if (listed === 0 && page.events.length > 0 && options.json !== true) terminal.print(EVENTS_HEADER);
+    // The first repair can be on a later page, which then needs a new header.
+    const hasFirstRepair: boolean = !hasRepairs && page.events.some(({ queuedAt }) => queuedAt !== undefined);
+    hasRepairs ||= hasFirstRepair;
+    const needsHeader = hasFirstRepair || (listed === 0 && page.events.length > 0);
+    if (needsHeader && options.json !== true) terminal.print(eventsHeader(hasRepairs));
     const lines =
       options.json === true
         ? page.events.map(eventAsJson).map(asJsonLine)

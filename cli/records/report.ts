@@ -14,7 +14,9 @@ import { describeError, isWaiting, shownStatus } from './shown-status.ts';
 import { shownError, shownMessage, shownType } from './shown-text.ts';
 import { shownTime } from './shown-time.ts';
 
-export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
+/** A repair's line has the time at which it was queued. */
+export const eventsHeader = (hasRepairs: boolean): string =>
+  `${'status'.padEnd(10)}  ${(hasRepairs ? 'received / repair queued' : 'received').padEnd(24)}  event`;
 
 /** One line of JSON with exact integers and no character that a terminal would interpret. */
 export const asJsonLine = (value: unknown): string => escapeControls(stringifyJson(value));

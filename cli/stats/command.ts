@@ -84,7 +84,8 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
     sampleHeld(await openEventServices(deployment, clock)),
   );
   if (options.json === true) {
-    terminal.print(asJsonLine({ ...statsAsJson(total), waiting, parked, held }));
+    const depths = parked && { deadLetters: parked.deadLetters, outbox: parked.outbox, deliveries: parked.deliveries };
+    terminal.print(asJsonLine({ ...statsAsJson(total), waiting, parked: depths, held }));
     return EXIT.done;
   }
   for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);

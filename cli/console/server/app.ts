@@ -13,8 +13,8 @@ import {
   type Backlog,
   type EmulatorState,
   type EventDetails,
+  type ParkedCounts,
   type ParkedEvents,
-  type QueueDepths,
   REFRESH_HEADER,
   type Sample,
   type SampleResult,
@@ -137,7 +137,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
     return c.json(await readTraffic(monitoring.readSeries, deployment.sourceNames, period, clock.now()));
   });
   app.get('/alarms', async (c) => c.json(await (await connect()).monitoring.firingAlarms()));
-  app.get('/queues', async (c) => c.json<QueueDepths>(await countParked((await connect()).deployment)));
+  app.get('/queues', async (c) => c.json<ParkedCounts>(await countParked((await connect()).deployment)));
   return app;
 }
 

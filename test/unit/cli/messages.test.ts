@@ -161,7 +161,7 @@ describe('with a parked message', () => {
 
     expect(queues.outbox.sent).toMatchObject([{ attributes: { id: ID } }]);
     expect(queues.deliveries.sent).toMatchObject([{ attributes: { id: ID, target: 'erp' } }]);
-    expect(await api('queues')).toEqual({ deadLetters: 0, outbox: 0, deliveries: 1 });
+    expect(await api('queues')).toEqual({ deadLetters: 0, outbox: 0, deliveries: 1, hasRepairs: false });
 
     await api('discard', { queue: 'deliveries', keys: [`${ID} → crm`], by: 'ada', reason: 'gone' });
     expect([queues.deliveriesDlq.stored, queues.deliveries.sent.length]).toEqual([[], 1]);

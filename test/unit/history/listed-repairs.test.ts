@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { timeOf } from '../../../lambda/core/history/timeline.ts';
 import { days, hours, toIso } from '../../../lambda/core/time.ts';
-import type { Handler } from '../../../lambda/oncehook.ts';
+import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
 import { aBadRelease } from './a-bad-release.ts';
 
 const REPAIRS = 'repair:tenfold:ledger';
@@ -66,6 +66,13 @@ describe("a repair's own time", () => {
     expect((await h.run(`events show ${REPAIRS} b1`)).printed).toContain(`  queued      ${h.queuedAt}`);
   });
 
+  it('is named in the header of a list that has a repair', async () => {
+    const { run } = await aLateRepair();
+
+    expect((await run('events list --tag cus_7')).printed[0]).toBe('status      received / repair queued  event');
+    expect((await run('events list --source ledger')).printed[0]).toBe('status      received                  event');
+  });
+
   it('selects the repairs that a command changes, and stays when they are redriven', async () => {
     const h = await aLateRepair(() => Promise.reject(new Error('down')));
 
@@ -95,4 +102,12 @@ describe("a repair's own time", () => {
 
     expect([code, printed]).toEqual([0, []]);
   });
+});
+
+it.each(['stats', 'dlq list --queue outbox'])('%s does not count parked repairs as events', async (line) => {
+  const { run } = await aLateRepair(() => Promise.reject(new Permanent('no')));
+
+  const { printed, notes } = await run(line);
+
+  expect([...printed, notes].join('\n')).toContain('Parked: about 2 events or repairs. See:');
 });

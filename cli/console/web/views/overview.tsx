@@ -2,8 +2,8 @@ import type { VNode } from 'preact';
 import {
   type Alarm,
   type HeldCount,
+  type ParkedCounts,
   PERIODS,
-  type QueueDepths,
   type SourceTraffic,
   type Traffic,
 } from '../../../base/views.ts';
@@ -12,7 +12,7 @@ import { Card, PageHeading } from '../components/layout.tsx';
 import { Loaded } from '../components/states.tsx';
 import { CopyButton, Figure, Time } from '../components/values.tsx';
 import { Waiting } from '../components/waiting.tsx';
-import { NOUNS } from '../explanations.ts';
+import { describeParked } from '../describe-parked.ts';
 import { formatNumber, plural } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, type ViewProps } from '../route.ts';
@@ -25,7 +25,7 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
   const { period = session.isLocal ? '15m' : '24h' } = query;
   const refreshMs = session.isLocal ? session.refreshMs : CLOUDWATCH_REFRESH_MS;
   const traffic = useResource<Traffic>(withQuery('api/traffic', { period }), refreshMs);
-  const queues = useResource<QueueDepths>('api/queues', refreshMs);
+  const queues = useResource<ParkedCounts>('api/queues', refreshMs);
   const held = useResource<HeldCount>('api/held-sample', refreshMs);
   const { timesMs = [], sources = [] } = traffic.data ?? {};
   const periods = (
@@ -51,7 +51,7 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
         // An unknown tenant counts as a wrong signature, and the source has no secret to compare.
         return hasTenants === true ? null : <WrongSecret key={each.source} {...each} command={showSecret} />;
       })}
-      <Loaded resource={queues}>{(depths) => <ParkedNotice {...depths} held={held.data} />}</Loaded>
+      <Loaded resource={queues}>{(depths) => <ParkedNotice counts={describeParked(depths, held.data)} />}</Loaded>
       {held.error !== undefined && <p class="notice warning">Held messages were not counted. {held.error}</p>}
       <Waiting refreshMs={refreshMs} />
       <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
@@ -100,27 +100,12 @@ function WrongSecret({
   );
 }
 
-function ParkedNotice({
-  deadLetters,
-  outbox,
-  deliveries,
-  held,
-}: QueueDepths & { readonly held: HeldCount | undefined }): VNode | null {
-  const messages = outbox + (held?.count ?? 0);
-  const counts = Object.entries({
-    [NOUNS.events]: deadLetters,
-    [NOUNS.outbox]: messages,
-    [NOUNS.deliveries]: deliveries,
-  })
-    .filter(([, count]) => count > 0)
-    .map(
-      ([noun, count]) => `${noun === NOUNS.outbox && held?.isCapped === true ? 'at least ' : ''}${plural(count, noun)}`,
-    );
-  if (counts.length === 0) return null;
+function ParkedNotice({ counts }: { readonly counts: string | undefined }): VNode | null {
+  if (counts === undefined) return null;
   return (
     <p class="notice warning spread">
       <span>
-        <strong>Parked:</strong> {new Intl.ListFormat('en').format(counts)}
+        <strong>Parked:</strong> {counts}
       </span>
       <a href={href('parked')}>Review and redrive</a>
     </p>
