@@ -67,7 +67,7 @@ export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(1
 /** Formats a message as one line of `dlq list`. */
 export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: FailureSummary): string {
   const { message, reason, types } = deadLetter;
-  const since = (iso(message.sentAt) ?? '-').padEnd(24);
+  const since = (iso(isHeld(message) ? undefined : message.sentAt) ?? '-').padEnd(24);
   const what =
     deadLetter.kind === 'unreadable'
       ? `: ${deadLetter.problem}`

@@ -362,6 +362,15 @@ describe('a held message', () => {
     },
   );
 
+  it('has no time under "in the DLQ since" until it reaches the DLQ', async () => {
+    const { run, park, pass } = await anOutage();
+    await park('a1');
+
+    expect((await run('dlq list --queue outbox')).printed[1]).toMatch(/^- +operator .*held/);
+    await pass(10);
+    expect((await run('dlq list --queue outbox')).printed[1]).toMatch(/^\d{4}-\S+ +operator /);
+  });
+
   it('is reported as discarded when it returns after a discard', async () => {
     const { run, park, pass, messageOutcomes } = await anOutage();
     await park('a1');
