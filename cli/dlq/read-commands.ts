@@ -10,6 +10,7 @@ import { asJsonLine } from '../records/report.ts';
 import { requireEvent, requireStored } from '../records/show-event.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
+import { readOnly } from '../toolkit/read-only.ts';
 import { writeBody } from '../toolkit/write-body.ts';
 import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
@@ -86,7 +87,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   if (output !== undefined && options.body !== true) throw new UserError('--output writes the body. Add --body.');
   const { hold, ...services } = await openDlq(options, context, 'read');
   const deadLetter = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
-    const [found] = await findDeadLetters(held, options, id, interruption);
+    const [found] = await readOnly(findDeadLetters(held, options, id, interruption));
     if (interruption.aborted) throw new UserError('Interrupted before the whole DLQ was searched.');
     return found;
   });

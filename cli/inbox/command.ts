@@ -20,6 +20,7 @@ import {
 } from '../records/row-report.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
+import { readOnly } from '../toolkit/read-only.ts';
 import { type ClearOptions, clear } from './clear-command.ts';
 import { agreeToScan, findRecord, type ScanOptions } from './find-record.ts';
 
@@ -128,7 +129,7 @@ Examples:
 
 async function show(name: EventName, options: ScanOptions, context: Context): Promise<ExitCode> {
   const deployment = await openTarget(options, context);
-  const record = await findRecord(deployment, name, options, context);
+  const record = await readOnly(findRecord(deployment, name, options, context));
   const { print } = context.terminal;
   if (options.json === true) print(stringifyJson(rowAsJson(record)));
   else for (const line of rowAsText(record)) print(line);
@@ -156,7 +157,7 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const hasKey = (key: string): boolean => matchesSource(key, { source, tenant });
   const seen = createSeenValues(all ? 'event' : 'failed or parked event', { source, tenant, status, text: contains });
   const pages = listInbox(inbox, { status, hasKey, contains, all, seen });
-  if (all) await agreeToScan(deployment, options, context);
+  if (all) await readOnly(agreeToScan(deployment, options, context));
 
   const listed: RowKind[] = [];
   reading: for await (const page of pages) {

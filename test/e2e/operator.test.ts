@@ -543,7 +543,7 @@ describe('the CLI refuses', () => {
 
     const said = await refused(() => operate(operator, onStack(...args)));
 
-    expect(said).toMatch(/Add --yes .* Nothing was changed\.$/m);
+    expect(said).toMatch(args[1] === 'list' ? /Add --yes .* terminal\.$/m : /Add --yes .* Nothing was changed\.$/m);
   });
 
   it.each([

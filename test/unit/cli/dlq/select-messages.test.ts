@@ -21,14 +21,14 @@ describe('an event ID that exists in two sources', () => {
     ['discard', ['discard', '--id', 'evt_1', '--max', '1', '--reason', 'test data', '--yes']],
   ] as const;
 
-  it.each(VERBS)('makes dlq %s fail, list the matching events and change nothing', async (_verb, args) => {
+  it.each(VERBS)('makes dlq %s fail, list the matching events and change nothing', async (verb, args) => {
     twoSources();
 
     const { code, printed, noted } = await run(...args);
 
     expect([code, printed]).toEqual([1, []]);
     expect(noted.at(-1)).toBe(
-      'oncehook: evt_1 matches more than one event: bazaar#evt_1, github#evt_1. Use one of these IDs. Nothing was changed.',
+      `oncehook: evt_1 matches more than one event: bazaar#evt_1, github#evt_1. Use one of these IDs.${verb === 'show' ? '' : ' Nothing was changed.'}`,
     );
     expect(dlq().visible()).toEqual(all());
     expect([all().length, scene.queues.events.sent]).toEqual([22, []]);

@@ -279,6 +279,17 @@ describe('inbox list', () => {
     );
   });
 
+  it.each(['list --all', 'show bazaar part'])(
+    'does not mention changes if the scan of %s is declined',
+    async (line) => {
+      const operator = scene.operate({ typed: 'n' });
+
+      const code = await operator.run('inbox', ...line.split(' '));
+
+      expect([code, operator.noted.at(-1)]).toEqual([1, 'oncehook: Cancelled.']);
+    },
+  );
+
   it('lists every status and unreadable rows with --all', async () => {
     await scene.protocol.process(anEvent({ eventId: 'done' }), credit());
     await scene.stage.put('inbox', { id: 'bazaar#odd', v: 99 });
