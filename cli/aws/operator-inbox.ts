@@ -4,6 +4,7 @@ import {
   buildCreateCleared,
   buildDiscard,
   buildEraseResults,
+  buildNoteLaterRedrive,
   buildNoteRedrive,
   buildNoteSpare,
   buildPark,
@@ -212,8 +213,8 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
     discard: (seen: InboxRow, discard: Parameters<typeof buildDiscard>[2]): Promise<boolean> =>
       tryUpdate(buildDiscard(table, seen, discard)),
     /** Notes the payload of a redrive. Returns false if the row is gone. */
-    noteRedrive: (seen: Parameters<typeof buildNoteRedrive>[1], hash: string): Promise<boolean> =>
-      tryUpdate(buildNoteRedrive(table, seen, hash)),
+    noteRedrive: async (seen: Parameters<typeof buildNoteRedrive>[1], hash: string): Promise<boolean> =>
+      (await tryUpdate(buildNoteRedrive(table, seen, hash))) || tryUpdate(buildNoteLaterRedrive(table, seen, hash)),
     /** Notes the SQS timestamp of a dead letter that a redrive has left. Returns `false` if no note is needed. */
     noteSpare: (key: string, sentAt: EpochMs): Promise<boolean> => tryUpdate(buildNoteSpare(table, key, sentAt)),
     /** Removes a row's result, steps and error text. Returns `false` if the row has changed since it was read. */

@@ -33,6 +33,19 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     expect((await inbox.read(key))?.row.lastRedrive).toEqual({ hash: 'hash', sparesUpTo: T0 + 1, isCurrent: true });
   });
 
+  it('keeps a spare dead letter that another redrive noted after this one read the row', async () => {
+    const { store, inbox } = await make();
+    const seen = { key: anEvent().key, claimToken: 'token-1' };
+    await store.putClaim(wanted('token-1'));
+    await store.park(heldBy('token-1'), T0, error, FAILED_ONCE);
+    await inbox.noteRedrive({ ...seen, claimToken: 'older' }, 'first');
+    await inbox.noteSpare(seen.key, T0);
+
+    await inbox.noteRedrive(seen, 'second');
+
+    expect((await inbox.read(seen.key))?.row.lastRedrive).toEqual({ hash: 'second', sparesUpTo: T0, isCurrent: true });
+  });
+
   it.each(['discarded', 'cleared'])('restores a %s row that has no lastError when its hold ends', async (status) => {
     const { inbox } = await make();
     const key = consumerKey(aMessage.id);

@@ -132,7 +132,7 @@ export const buildDiscardMessage = (
       operatorPark: encodeDiscard(row, action, target.token),
       discardedUpToMs: upTo,
     },
-    whenStopped(row),
+    [...whenStopped(row), 'lastRedrive'],
   );
 
 function change(target: Target, row: InboxRow, sets: Attributes, removes: readonly string[]): UpdateItemCommandInput {

@@ -58,7 +58,7 @@ export function buildDiscard(table: string, row: InboxRow, action: OperatorActio
   return {
     TableName: table,
     Key: encodeItem({ id: key }),
-    UpdateExpression: `SET #status = :parked, attention = :attention, operatorPark = :discard, claimToken = :new, redrivenAtMs = :redrivenAt${unsent} REMOVE expiresAt, leaseUntilMs${schedule}`,
+    UpdateExpression: `SET #status = :parked, attention = :attention, operatorPark = :discard, claimToken = :new, redrivenAtMs = :redrivenAt${unsent} REMOVE expiresAt, leaseUntilMs, lastRedrive${schedule}`,
     ConditionExpression: 'claimToken = :token AND #status = :seen',
     ExpressionAttributeNames: { '#status': 'status' },
     ExpressionAttributeValues: encodeItem({
@@ -73,24 +73,35 @@ export function buildDiscard(table: string, row: InboxRow, action: OperatorActio
   };
 }
 
-/** Builds the update that notes the payload of a redrive. Its condition stops it from recreating a row that has expired. */
+/**
+ * Builds the update that notes the payload of a row's first redrive. Its condition stops it from recreating a row that
+ * has expired, and from resetting the spare dead letters that another redrive has noted.
+ */
 export const buildNoteRedrive = (
   table: string,
-  { key, claimToken, lastRedrive }: Pick<InboxRow, 'key' | 'claimToken' | 'lastRedrive'>,
+  { key, claimToken }: Pick<InboxRow, 'key' | 'claimToken'>,
   hash: string,
 ): UpdateItemCommandInput => ({
   TableName: table,
   Key: encodeItem({ id: key }),
   UpdateExpression: 'SET lastRedrive = :redrive',
-  ConditionExpression: 'attribute_exists(id)',
-  ExpressionAttributeValues: encodeItem({
-    ':redrive': { hash, claimToken, sparesUpToMs: lastRedrive?.sparesUpTo ?? 0 },
-  }),
+  ConditionExpression: 'attribute_exists(id) AND attribute_not_exists(lastRedrive)',
+  ExpressionAttributeValues: encodeItem({ ':redrive': { hash, claimToken, sparesUpToMs: 0 } }),
+});
+
+/** The same for a later redrive, which keeps the spares. Its condition fails once a commit or discard has removed the note. */
+export const buildNoteLaterRedrive: typeof buildNoteRedrive = (table, { key, claimToken }, hash) => ({
+  TableName: table,
+  Key: encodeItem({ id: key }),
+  UpdateExpression: 'SET lastRedrive.#hash = :hash, lastRedrive.claimToken = :token',
+  ConditionExpression: 'attribute_exists(lastRedrive)',
+  ExpressionAttributeNames: { '#hash': 'hash' },
+  ExpressionAttributeValues: encodeItem({ ':hash': hash, ':token': claimToken }),
 });
 
 /**
  * Builds the update that notes a dead letter which a redrive has left. Its condition keeps the latest time, because SQS
- * returns dead letters in any order. It also fails once the commit has removed the note.
+ * returns dead letters in any order. It also fails once a commit or discard has removed the note.
  */
 export const buildNoteSpare = (table: string, key: string, sentAt: EpochMs): UpdateItemCommandInput => ({
   TableName: table,

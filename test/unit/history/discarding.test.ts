@@ -80,7 +80,26 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
 
     expect([code, await stack.applied(), stack.parked()]).toEqual([0, applied, []]);
     expect(notes.includes('its redrive was not stopped')).toBe(isOther);
-    expect((await stack.row('e1')).lastRedrive === undefined).toBe(isOther);
+    expect((await stack.row('e1')).lastRedrive).toBeUndefined();
+  });
+
+  it("of a spare dead letter stops a resend's retries once its redrive has been discarded", async () => {
+    const stack = await aParkedEvent({ isOff });
+    stack.putSpare();
+    stack.putSpare();
+    await stack.run('dlq redrive --all');
+    await stack.run(`${DISCARD} --max 1 --stop-replays`);
+    await stack.drain();
+    stack.clock.advance(seconds(60));
+    stack.route.error = new Error('down');
+    await stack.fail(['e1']);
+    stack.route.error = undefined;
+
+    const { notes } = await stack.run(DISCARD);
+    await stack.drain();
+
+    expect([await stack.applied(), stack.parked()]).toEqual([{}, []]);
+    expect(notes).toContain('The discard stops that too');
   });
 
   it('makes a later redrive skip a spare dead letter', async () => {

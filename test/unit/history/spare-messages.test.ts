@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
 import { aMailer } from './a-mailer.ts';
 
@@ -32,6 +33,20 @@ it.each(['queued', 'failed'])('a discard of a duplicate that a redrive has left 
 
   expect([code, api.sent, inQueue('outboxDlq')]).toEqual([0, ['ledger#a1#1'], []]);
   expect(notes).toContain('its redrive was not stopped');
+});
+
+it('a discard removes the note of the redrive that it stops', async () => {
+  const { run, pass, clock, services } = await aParkedReceipt();
+  await run(REPLAY);
+  await pass(1);
+  clock.advance(1000);
+  await run('dlq redrive --queue outbox --all');
+  const noteOf = async () => (await services.inbox.read(consumerKey('ledger#a1#1')))?.row.lastRedrive;
+  expect(await noteOf()).toBeDefined();
+
+  await run(`${DISCARD} --stop-replays`);
+
+  expect(await noteOf()).toBeUndefined();
 });
 
 it('keeps a dead letter whose payload differs from the redriven one', async () => {
