@@ -9,7 +9,13 @@ import { createSeenValues } from '../base/seen-values.ts';
 import { matchesSource } from '../base/source-filter.ts';
 import { runBulk } from '../toolkit/bulk.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { openTarget, type TargetOptions, tenantOption, withTargetOptions } from '../toolkit/options.ts';
+import {
+  ignoredYesOption,
+  openTarget,
+  type TargetOptions,
+  tenantOption,
+  withTargetOptions,
+} from '../toolkit/options.ts';
 import { idOf, type RedrivenRow, redriveAll, redriveOne } from './redrive.ts';
 
 const STATES: readonly PendingState[] = ['new', 'retry', 'stuck'];
@@ -36,6 +42,7 @@ export function addOutboxCommand(program: Command, context: Context, end: (code:
     .option('--id <outbox-id>', 'retry one message: <source>#<event ID>#<n>')
     .option('--all', 'retry all stuck messages')
     .addOption(tenantOption('only messages of this tenant'))
+    .addOption(ignoredYesOption())
     .addHelpText('after', REDRIVE_HELP)
     .action(async (options: RedriveOptions) => end(await redrive(options, context)));
 }

@@ -3,7 +3,7 @@ import { suggest } from '../base/suggest.ts';
 import { asJsonLine } from '../records/report.ts';
 import { requireAuditInfo } from '../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
-import { openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
+import { ignoredYesOption, openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { describeUnheld, pauseWorker, resumeWorker } from './pause.ts';
 
 interface PauseOptions extends TargetOptions {
@@ -21,12 +21,14 @@ export function addPauseCommands(program: Command, context: Context, end: (code:
     .requiredOption('--reason <text>', 'reason that doctor and the console show')
     .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--no-wait', 'return without waiting for running attempts')
+    .addOption(ignoredYesOption())
     .addHelpText('after', PAUSE_HELP)
     .action(async (options: PauseOptions) => end(await pause(options, context)));
 
   withTargetOptions(program.command('resume'), 'print one JSON object')
     .summary('process queued events again after a pause')
     .description('Starts the worker again. It processes the events that were queued during the pause.')
+    .addOption(ignoredYesOption())
     .addHelpText('after', RESUME_HELP)
     .action(async (options: TargetOptions) => {
       const wasPaused = await resumeWorker(await openTarget(options, context), context.clock);

@@ -8,7 +8,7 @@ import { plural } from '../base/printable.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { applicationSources } from '../toolkit/deployed-sources.ts';
 import { readSecret, requireUsable } from '../toolkit/new-secret.ts';
-import { withTargetOptions } from '../toolkit/options.ts';
+import { ignoredYesOption, withTargetOptions } from '../toolkit/options.ts';
 import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, withoutSecret } from './change-secrets.ts';
 import { confirmDrop, type DropRequest } from './confirm-drop.ts';
 import { formatMasked, maskSecrets } from './masked-secret.ts';
@@ -80,11 +80,14 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
     setSecret(request.store, request.source, await readNew(request), request.replaceBroken === true),
   )
     .option('--verbatim', VERBATIM)
-    .option('--replace-broken', "overwrite an unreadable stored value, losing all sources' secrets");
+    .option('--replace-broken', "overwrite an unreadable stored value, losing all sources' secrets")
+    .addOption(ignoredYesOption());
 
   subcommand('add', 'add a new secret and keep the previous one valid', async (request) =>
     addSecret(request.store, request.source, await readNew(request)),
-  ).option('--verbatim', VERBATIM);
+  )
+    .option('--verbatim', VERBATIM)
+    .addOption(ignoredYesOption());
 
   subcommand('drop', 'remove the previous secret', drop)
     .option('--index <n>', 'remove this secret instead; 1 is the current one')

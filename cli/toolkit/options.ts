@@ -44,6 +44,9 @@ const matching =
     throw new InvalidArgumentError(`Expected ${expected}.`);
   };
 
+/** `--yes` for a command that changes something without asking, because operators add it to all of them. */
+export const ignoredYesOption = (): Option => new Option('--yes', 'has no effect').hideHelp();
+
 /** The `--tenant` filter. */
 export const tenantOption = (description: string): Option =>
   new Option('--tenant <id>', description).argParser((text) => {
