@@ -29,6 +29,7 @@ import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { writeBody } from '../toolkit/write-body.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
+import { noteFailingMessages } from './select-messages.ts';
 import { watchFilter } from './watch-filter.ts';
 
 export interface ListOptions extends FilterOptions {
@@ -38,7 +39,8 @@ export interface ListOptions extends FilterOptions {
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal));
+  const given = await filterOf(options, services, terminal);
+  const { filter, explainNoMatch } = watchFilter(services, given);
   let listed = 0;
   let hasRepairs = false;
   let cursor: string | undefined;
@@ -60,6 +62,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   if (listed === 0) await explainNoMatch(terminal);
   const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
   terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
+  if (filter.status === 'failed' && listed === 0) await noteFailingMessages(services, given, terminal);
   if (filter.status === 'parked') await noteOtherQueues(services, 'events', terminal);
   return EXIT.done;
 }

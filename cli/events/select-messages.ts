@@ -63,6 +63,23 @@ export async function noteLeftOut(
     terminal.note(`Left out: ${plural(length, 'waiting outbox message')}. To ${command} messages, add --messages.`);
 }
 
+/** Points from `--status failed` to the failing messages, whose events count as processed. */
+export async function noteFailingMessages(
+  services: EventServices,
+  filter: EventFilter,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  const find = async (): Promise<readonly UnfinishedMessage[]> => {
+    const messages = await findMatchingMessages(services, { ...filter, status: undefined }, 'attempted');
+    return messages.filter(({ status }) => status === 'failed');
+  };
+  const { length } = await readForNote(services, find, terminal);
+  if (length > 0)
+    terminal.note(
+      `Left out: ${plural(length, 'failing outbox message')}. To list events with such a message, use --message-status failed instead of --status.`,
+    );
+}
+
 /**
  * Reads unfinished messages for a command that does not act on them, and whose exit code they must not change. It
  * reports those that no command can stop, and returns the consumer's.

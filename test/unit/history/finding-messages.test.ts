@@ -31,6 +31,15 @@ describe('events list --message-status', () => {
     expect(await list('failed --source shop')).toEqual([]);
   });
 
+  it('is suggested if --status failed matches no event, but messages of the selected events are failing', async () => {
+    const { run } = await fourReceipts();
+
+    const { code, notes } = await run('events list --status failed --tag cus_7');
+
+    expect([code, notes]).toEqual([0, expect.stringMatching(/1 failing outbox message\..* --message-status failed/)]);
+    expect((await run('events list --status failed --tag cus_8')).notes).not.toContain('--message-status');
+  });
+
   it('does not search history for a few failed messages', async () => {
     const { json, stage } = await fourReceipts();
     const calls: string[] = [];
