@@ -65,6 +65,11 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
 
   choice(verb('discard', 'delete messages permanently'))
     .description('Permanently deletes messages from a dead-letter queue without applying them.')
+    .addOption(
+      new Option('--ids <ids...>', 'several messages, each as SOURCE#ID or outbox ID').conflicts(
+        'id all source tenant type tag because max'.split(' '),
+      ),
+    )
     .requiredOption('--reason <text>', 'reason to print and record')
     .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--possibly-applied', 'include messages whose PostgreSQL transaction may have committed')
@@ -135,7 +140,7 @@ letter is deleted, unless you add --stop-replays.
 Exit codes:
   0  success
   1  error, or message not found
-  2  interrupted, or some messages were skipped or not read
+  2  interrupted, or some messages were skipped or not read, or one of --ids was not found
 
 Examples:
   npx oncehook dlq discard --id evt_1PqZ --reason 'test data'

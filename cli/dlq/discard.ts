@@ -7,7 +7,7 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { printable } from '../base/printable.ts';
+import { printable, shellWord } from '../base/printable.ts';
 import { asJsonLine } from '../records/report.ts';
 import { inTurn, preview, runBulk } from '../toolkit/bulk.ts';
 import { confirm, requireAuditInfo } from '../toolkit/confirm.ts';
@@ -20,7 +20,7 @@ import { openDlq } from './open-dlq.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import { createRecordDiscard, type DiscardResult } from './record-discard.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf, printTenantCounts } from './report.ts';
-import { findDeadLetters } from './select-by-id.ts';
+import { createHasFullId, findDeadLetters, missingIds } from './select-by-id.ts';
 import {
   type ChoiceOptions,
   type DlqChoice,
@@ -95,11 +95,12 @@ async function choose(
   choice: DlqChoice,
   interruption: AbortSignal,
 ): Promise<readonly DeadLetter[]> {
-  const { id, max = MAX_MESSAGES } = choice;
+  const { id, ids, max = MAX_MESSAGES } = choice;
   if (id !== undefined) return (await findDeadLetters(held, choice, id, interruption)).slice(0, max);
+  const isChosen = ids === undefined ? () => true : createHasFullId(ids);
   const all: DeadLetter[] = [];
   for await (const deadLetters of listDeadLetters(held, choice)) {
-    all.push(...deadLetters);
+    all.push(...deadLetters.filter(isChosen));
     if (all.length >= max) break;
   }
   return all.slice(0, max);
@@ -194,7 +195,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
       missed = held.missed();
     });
     noteRepairs(terminal);
-    if (chosen.length === 0 && missed === undefined) {
+    if (chosen.length === 0 && missed === undefined && options.ids === undefined) {
       await pointToWaiting(services, options, terminal);
       explainNoMatch(services.deployment, options, terminal);
     }
@@ -203,5 +204,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   preview(terminal, [...warnings], (warning) => warning);
   for (const line of waysBack(discarded)) terminal.note(line);
   if (missed !== undefined) terminal.note(missed);
-  return ended === 'finished' && running === 0 && missed === undefined ? EXIT.done : EXIT.unexpected;
+  const missing = missingIds(options.ids ?? [], chosen);
+  preview(terminal, missing, (id) => printable(`Not found in the DLQ: ${shellWord(id)}`));
+  return ended === 'finished' && running + missing.length === 0 && missed === undefined ? EXIT.done : EXIT.unexpected;
 }

@@ -7,7 +7,7 @@
  * event IDs, so it can imitate the ID or the key of the event that the operator means.
  */
 
-import { eventOfMessage, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { consumerKey, eventOfMessage, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
@@ -59,6 +59,23 @@ export async function findDeadLetters(
       : `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs. Nothing was changed.`,
   );
 }
+
+/** The test for `--ids`. It takes no part of an ID, so that a stray word cannot select a message. */
+export function createHasFullId(ids: readonly string[]): (deadLetter: DeadLetter) => boolean {
+  const keys = new Set(ids.flatMap(spellingsOf));
+  return (deadLetter) => keys.has(fullIdOf(deadLetter));
+}
+
+/** The IDs of `--ids` that selected none of these messages. */
+export function missingIds(ids: readonly string[], chosen: readonly DeadLetter[]): readonly string[] {
+  const found = new Set(chosen.map(fullIdOf));
+  return ids.filter((id) => !spellingsOf(id).some((key) => found.has(key)));
+}
+
+/** Outbox messages are compared by their row's key, because a held message has only the hash of a very long ID. */
+const fullIdOf = (deadLetter: DeadLetter): string =>
+  deadLetter.kind === 'outbox' ? deadLetter.rowKey : deadLetter.identity;
+const spellingsOf = (id: string): readonly string[] => [id, consumerKey(id)];
 
 /** Whether `--id` can select the message. */
 export const matchesId = (deadLetter: DeadLetter, id: string): boolean =>

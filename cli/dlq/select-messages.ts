@@ -41,6 +41,8 @@ export const MAX_MESSAGES = 120_000;
 /** The messages that a subcommand acts on. */
 export interface DlqChoice extends DlqFilter {
   readonly id?: string;
+  /** Full IDs, which only `dlq discard` takes. They exclude every other selection. */
+  readonly ids?: readonly string[];
   /** @default all */
   readonly max?: number;
 }
@@ -62,7 +64,8 @@ export const withSeenValues = <Filter extends DlqFilter>(filter: Filter): Filter
 
 /** @throws UserError if the options select nothing explicitly, or combine `--id` with `--all`. */
 export function requireChoice(options: ChoiceOptions): void {
-  const { id, all } = options;
+  const { id, ids, all } = options;
+  if (ids !== undefined) return;
   if (id === undefined ? all === undefined && !isFiltered(options) : all !== undefined) {
     throw new UserError(
       'Select messages with either --id ID or --all, or filter by --source, --tenant, --type, --tag or --because.',

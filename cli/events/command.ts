@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { eventNameOf, withEventArguments } from '../records/event-arguments.ts';
+import { eventNameOf, eventNamesOf, withEventArguments, withEventListArguments } from '../records/event-arguments.ts';
 import { MESSAGE_STATUSES } from '../records/messages.ts';
 import { withAuditOptions } from '../toolkit/audit-options.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
@@ -74,9 +74,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
 
   addCorrectionCommands(events, context, end);
 
-  withAuditOptions(forMany('erase').addOption(statusOption()))
-    .argument('[source]', 'source name, which can be omitted before a single ID')
-    .argument('[ids...]', 'event IDs')
+  withAuditOptions(withEventListArguments(forMany('erase')).addOption(statusOption()))
     .summary('delete payloads, errors and tags from history')
     .description(
       'Permanently deletes the payload, errors, responses, effects and tags of the named events, or of all that match the filters.',
@@ -84,12 +82,9 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .option('--inbox', 'also erase results, steps and errors from the inbox rows of the events and their messages')
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
     .addHelpText('after', ERASE_HELP)
-    .action(async (first: string | undefined, ids: readonly string[], options: EraseOptions) => {
-      const names = (ids.length === 0 ? [undefined] : ids).flatMap(
-        (id) => eventNameOf(first, id, options.tenant) ?? [],
-      );
-      end(await erase(names, options, context));
-    });
+    .action(async (first: string | undefined, ids: readonly string[], options: EraseOptions) =>
+      end(await erase(eventNamesOf(first, ids, options.tenant), options, context)),
+    );
 }
 
 const HELP = `

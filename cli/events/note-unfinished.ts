@@ -53,7 +53,8 @@ export async function noteUnfinished(
   const byTag =
     filter.tag === undefined || isConfirmed ? undefined : `${sourceFlags(filter)} --tag ${shellWord(filter.tag)}`;
   const selection = whole === undefined ? byTag : sourceFlags(whole);
-  const discardOf = (command: string): string => suggest(`${command}${selection ?? ' --id ID'} --reason TEXT`);
+  const discardOf = (command: string, byId = '--id ID'): string =>
+    suggest(`${command}${selection ?? ` ${byId}`} --reason TEXT`);
   function noteCommands(items: readonly unknown[], park: string, discard: string): void {
     const stop = selection === undefined ? suggest(park, 'SOURCE', 'ID') : suggest(`${park}${selection}`);
     terminal.note(printable(`First, stop ${pronoun(items)} with: ${stop}`));
@@ -67,9 +68,10 @@ export async function noteUnfinished(
     );
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
     const discard = 'dlq discard --stop-replays';
-    if (isConfirmed)
-      terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${discardOf(discard)}`));
-    else noteCommands(unapplied, 'events park', discard);
+    if (isConfirmed) {
+      const command = discardOf(discard, idsFlag(unapplied.map(({ key }) => key)));
+      terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${command}`));
+    } else noteCommands(unapplied, 'events park', discard);
   }
   const backfilled = (await findPossiblyBackfilled(services, events)).map(summaryOf);
   if (backfilled.length > 0) {
@@ -95,13 +97,12 @@ export async function noteUnfinished(
 /** Ends an erasure by tag that left the inbox rows as they were. From now on, only their IDs select the events. */
 export function noteInboxLeft(events: readonly KnownEvent[], reason: string, terminal: Terminal): void {
   terminal.note('The inbox rows keep their results, steps and last errors. To erase those too, run:');
-  for (const [source, ofSource] of groupBy(events.map(summaryOf), (event) => originalSource(event.source))) {
-    const ids = new Set(ofSource.map(({ eventId }) => eventId));
-    terminal.note(printable(`  ${suggest(`events erase --inbox --reason ${shellWord(reason)}`, source, ...ids)}`));
-  }
+  const named = events.map(summaryOf).map(({ source, eventId }) => ({ source: originalSource(source), eventId }));
+  for (const command of forEachSource(`events erase --inbox --reason ${shellWord(reason)}`, named))
+    terminal.note(printable(`  ${command}`));
 }
 
-/** Ends an erasure that has left messages unfinished. The tags are gone, so its commands name the tenant or each event. */
+/** Ends an erasure that has left messages unfinished. The tags are gone, so its commands name the tenant or the IDs. */
 export function noteStillUnfinished(
   messages: readonly UnfinishedMessage[],
   { reason, inbox }: { readonly reason: string; readonly inbox?: true },
@@ -125,11 +126,17 @@ export function noteStillUnfinished(
   const keys = new Set(messages.map(({ id }) => eventOfMessage(id)).filter((key) => key !== ''));
   const events = [...keys].map(splitKey);
   const commands = [
-    ...events.map(({ source, eventId }) => suggest(`events park --messages ${why}`, source, eventId)),
-    ...messages.map(({ id }) => suggest(`dlq discard --queue outbox --id ${shellWord(id)} ${why}`)),
-    ...(inbox === true ? events : []).map(({ source, eventId }) =>
-      suggest(`events erase --inbox ${why}`, source, eventId),
-    ),
+    ...forEachSource(`events park --messages ${why}`, events),
+    suggest(`dlq discard --queue outbox ${idsFlag(messages.map(({ id }) => id))} ${why}`),
+    ...(inbox === true ? forEachSource(`events erase --inbox ${why}`, events) : []),
   ];
   for (const command of commands) terminal.note(printable(`  ${command}`));
 }
+
+const idsFlag = (ids: readonly string[]): string => `--ids ${ids.map(shellWord).join(' ')}`;
+
+/** One command for each source, with the IDs of its events. */
+const forEachSource = (command: string, events: readonly ReturnType<typeof splitKey>[]): readonly string[] =>
+  [...groupBy(events, ({ source }) => source)].map(([source, ofSource]) =>
+    suggest(command, source, ...new Set(ofSource.map(({ eventId }) => eventId))),
+  );

@@ -18,7 +18,7 @@ import type { MessageCommand } from './control-messages.ts';
 import { watchFilter } from './watch-filter.ts';
 
 /** The events that an operator has selected. */
-export type Subject = { readonly event: KnownEvent } | { readonly filter: EventFilter };
+export type Subject = { readonly events: readonly KnownEvent[] } | { readonly filter: EventFilter };
 
 async function findMessages(
   services: EventServices,
@@ -26,7 +26,10 @@ async function findMessages(
   scope: 'all' | 'attempted',
 ): Promise<readonly UnfinishedMessage[]> {
   if ('filter' in subject) return findMatchingMessages(services, subject.filter, scope);
-  return findMessagesOf(services, [subject.event, ...(await findRepairs(services, keysOf(subject.event)))]);
+  return findMessagesOf(services, [
+    ...subject.events,
+    ...(await findRepairs(services, subject.events.flatMap(keysOf))),
+  ]);
 }
 
 /** The unfinished messages of the events and their repairs. It explains a selection that is empty or incomplete. */
@@ -37,7 +40,7 @@ export async function selectMessages(
   terminal: Pick<Terminal, 'note'>,
 ): Promise<readonly UnfinishedMessage[]> {
   const messages = await findMessages(services, subject, command === 'park' ? 'all' : 'attempted');
-  if ('event' in subject) return messages;
+  if ('events' in subject) return messages;
   const { filter } = subject;
   if (services.history === undefined) {
     if (command === 'park')

@@ -5,9 +5,9 @@ import { suggest } from '../base/suggest.ts';
 import { isStopped } from '../pause/pause.ts';
 import {
   type EventName,
-  eventNameOf,
-  requireNamedEvent,
-  withOptionalEventArguments,
+  eventNamesOf,
+  requireNamedEvents,
+  withEventListArguments,
 } from '../records/event-arguments.ts';
 import { type EventServices, type HistoryServices, openEventServices } from '../records/event-services.ts';
 import type { KnownEvent } from '../records/event-summary.ts';
@@ -44,9 +44,7 @@ type Argument = string | undefined;
 /** Adds `events retry` and `events park`. */
 export function addWaitingCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
   const add = (name: string): Command =>
-    withOptionalEventArguments(
-      withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')),
-    )
+    withEventListArguments(withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')))
       .addOption(
         new Option('--status <status>', 'accepted as in `events list`; only failed events wait').choices(['failed']),
       )
@@ -60,15 +58,15 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .description('Queues one extra attempt for each event that is waiting for a retry, oldest first.')
     .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE)
     .addHelpText('after', RETRY_HELP)
-    .action(async (first: Argument, second: Argument, options: WaitingOptions) => {
-      const name = eventNameOf(first, second, options.tenant);
-      const opened = await open('retry', name, options, context);
+    .action(async (first: Argument, ids: readonly string[], options: WaitingOptions) => {
+      const names = eventNamesOf(first, ids, options.tenant);
+      const opened = await open('retry', names, options, context);
       if (options.messages === true)
-        return end(await controlMessages('retry', createRetryMessage(opened), opened, name, options, context));
+        return end(await controlMessages('retry', createRetryMessage(opened), opened, names, options, context));
       const services = await openControl(opened, 'retry');
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note(`The worker is paused, so the attempts will run after: ${suggest('resume')}`);
-      const selected = await select(services, name, options, context);
+      const selected = await select(services, names, options, context);
       const act = createRetry(services);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
       end(await previewAndRun({ verb: 'Retry', kind: 'queued', ...selected, act, missed }, options, context));
@@ -86,19 +84,19 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .action(
       async (
         first: Argument,
-        second: Argument,
+        ids: readonly string[],
         options: WaitingOptions & { readonly reason?: string; readonly by?: string },
       ) => {
         const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
         requireAuditInfo(decision);
-        const name = eventNameOf(first, second, options.tenant);
-        const opened = await open('park', name, options, context);
+        const names = eventNamesOf(first, ids, options.tenant);
+        const opened = await open('park', names, options, context);
         if (options.messages === true)
           return end(
-            await controlMessages('park', createParkMessage(opened, decision), opened, name, options, context),
+            await controlMessages('park', createParkMessage(opened, decision), opened, names, options, context),
           );
         const services = await openControl(opened, 'park');
-        const selected = await select(services, name, options, context);
+        const selected = await select(services, names, options, context);
         const repair = repairNameOf(options.source ?? '');
         if (repair !== undefined)
           context.terminal.note(
@@ -116,10 +114,11 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
 
 async function open(
   command: 'retry' | 'park',
-  name: EventName | undefined,
+  names: readonly EventName[],
   options: WaitingOptions,
   context: Context,
 ): Promise<EventServices> {
+  const [name] = names;
   if ((name !== undefined) === (hasFilter(options, name) || options.all === true)) {
     throw new UserError(`Select the events to ${command} with either an event ID, filters such as --source, or --all.`);
   }
@@ -130,28 +129,28 @@ async function controlMessages(
   command: MessageCommand,
   act: MessageAction,
   services: EventServices,
-  name: EventName | undefined,
+  names: readonly EventName[],
   options: WaitingOptions,
   context: Context,
 ): Promise<ExitCode> {
   await requireMessageControl(services, command);
   const subject =
-    name === undefined
+    names.length === 0
       ? { filter: await filterOf(options, services, context.terminal) }
-      : { event: await requireNamedEvent(services, name) };
+      : { events: await requireNamedEvents(services, names) };
   const messages = await selectMessages(command, services, subject, context.terminal);
-  return actOnMessages(command, messages, act, { ...options, tenant: name?.tenant ?? options.tenant }, context);
+  return actOnMessages(command, messages, act, { ...options, tenant: names[0]?.tenant ?? options.tenant }, context);
 }
 
 async function select(
   services: HistoryServices,
-  name: EventName | undefined,
+  names: readonly EventName[],
   options: WaitingOptions,
   { terminal }: Context,
 ): Promise<Pick<BulkPlan<KnownEvent>, 'selection' | 'explainNoMatch'> & { readonly subject: Subject }> {
-  if (name !== undefined) {
-    const event = await requireNamedEvent(services, name);
-    return { selection: () => [candidateOf(event)], subject: { event } };
+  if (names.length > 0) {
+    const events = await requireNamedEvents(services, names);
+    return { selection: () => events.map(candidateOf), subject: { events } };
   }
   const given = await filterOf(options, services, terminal);
   const { filter, explainNoMatch } = watchFilter(services, given, { status: 'failed' });

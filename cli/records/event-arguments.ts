@@ -25,6 +25,18 @@ export const withEventArguments = (command: Command, source: string = SOURCE): C
 export const withOptionalEventArguments = (command: Command): Command =>
   command.argument('[source]', SOURCE).argument('[id]', 'event ID');
 
+/** Adds the arguments of a command that takes either events of one source or filters. */
+export const withEventListArguments = (command: Command): Command =>
+  command.argument('[source]', `${SOURCE} before a single ID`).argument('[ids...]', 'event IDs');
+
+/** Reads the arguments that {@link withEventListArguments} adds. A repeated ID counts once. */
+export const eventNamesOf = (
+  first: string | undefined,
+  ids: readonly string[],
+  tenant?: string,
+): readonly EventName[] =>
+  (ids.length === 0 ? [undefined] : [...new Set(ids)]).flatMap((id) => eventNameOf(first, id, tenant) ?? []);
+
 /** Reads the arguments and `--tenant`. One argument is an ID. @throws UserError if they name different tenants. */
 export function eventNameOf(first: string, second: string | undefined, tenant?: string): EventName;
 export function eventNameOf(
@@ -49,3 +61,13 @@ export function eventNameOf(
 /** @throws UserError unless exactly one event matches. */
 export const requireNamedEvent = (services: EventServices, { source, tenant, id }: EventName): Promise<KnownEvent> =>
   source === undefined ? requireEventOfAnySource(services, id, tenant) : requireEvent(services, source, id);
+
+/** @throws UserError unless each name matches exactly one event. */
+export async function requireNamedEvents(
+  services: EventServices,
+  names: readonly EventName[],
+): Promise<readonly KnownEvent[]> {
+  const events: KnownEvent[] = [];
+  for (const name of names) events.push(await requireNamedEvent(services, name));
+  return events;
+}

@@ -20,7 +20,7 @@ export function guardFilterFlags(command: Command): void {
   if (['send', 'package'].includes(command.name())) return;
   for (const option of command.options) {
     const name = option.attributeName();
-    if (!option.required || SETTINGS.has(name)) continue;
+    if (!option.required || option.variadic || SETTINGS.has(name)) continue;
     const { parseArg } = option;
     option.argParser((given: string, previous: unknown) => {
       const text = NAMES.has(name) ? parseName(given) : given;

@@ -46,6 +46,33 @@ describe('events erase', () => {
     expect(await lastError()).toBe('erased');
   });
 
+  it('ends with three commands, however many messages are left', async () => {
+    const { run, api, pass, payAs, consume } = await failedReceipts();
+    await payAs('cus_a', 'x'.repeat(250));
+    await consume();
+    await payAs('cus_a', 'a3');
+
+    const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
+    const codes: unknown[] = [];
+    for (const [, command] of notes.slice(notes.indexOf('3 events erased')).matchAll(/npx oncehook (.*)/g))
+      codes.push((await run(`${command} --yes`)).code);
+    api.recover();
+    await pass(10);
+
+    expect([codes, api.sent]).toEqual([[0, 0, 0], ['ledger#b1#1']]);
+  });
+
+  it('suggests one command that deletes the parked events which --yes erases', async () => {
+    const { run, release, deliver, parked } = await aMailer();
+    release('good', { on: { broken: () => Promise.reject(new Permanent('no plan')) } });
+    for (const id of ['e1', 'e2']) await deliver(id, 'broken', {}, 'ledger');
+
+    const { notes } = await run('events erase --tag cus_7 --reason request --yes');
+    const { code } = await run(`${/npx oncehook (dlq discard .*)/.exec(notes)?.[1]} --yes`);
+
+    expect([code, parked()]).toEqual([0, []]);
+  });
+
   it('suggests no command with the tag that --yes is about to erase', async () => {
     const { run } = await failedReceipts();
 
@@ -134,6 +161,47 @@ it.each(['ledger#a1#1', 'ledger ledger#a1#1'])('events park --messages %s names 
   const { code, notes } = await run(`events park --messages ${name} --yes`);
 
   expect([code, notes]).toEqual([1, expect.stringContaining('outbox message. Pass its event instead: ledger a1')]);
+});
+
+describe('events park with several IDs', () => {
+  it('parks each named event once', async () => {
+    const { run, release, deliver, parked, workAll } = await aMailer();
+    release('good', { on: { broken: () => Promise.reject(new Error('down')) } });
+    for (const id of ['e1', 'e2', 'e3']) await deliver(id, 'broken', {}, 'ledger');
+    await workAll();
+
+    const { code, printed } = await run('events park ledger e1 e2 e1 --yes');
+
+    expect([code, printed.length, parked().length]).toEqual([0, 2, 2]);
+  });
+
+  it('changes nothing if one of the events is unknown', async () => {
+    const { run, json } = await failedReceipts();
+
+    expect((await run('events park --messages ledger a1 typo --yes')).code).toBe(1);
+    expect(await json('dlq list --queue outbox')).toEqual([]);
+  });
+});
+
+describe('dlq discard --ids', () => {
+  const DISCARD = 'dlq discard --queue outbox --reason request --yes';
+
+  it('takes only full IDs, and exits with 2 after naming those that it did not find', async () => {
+    const { run, inQueue } = await failedReceipts(new Permanent('no'));
+
+    const { code, notes } = await run(`${DISCARD} --ids ledger#a1#1 b1 ledger#b1`);
+
+    expect([code, inQueue('outboxDlq')]).toEqual([2, ['ledger#b1#1']]);
+    expect(notes).toMatch(/Not found in the DLQ: b1\n *Not found in the DLQ: ledger#b1/);
+  });
+
+  it.each(['--all', '--id a1', '--max 1'])('is rejected with %s', async (flag) => {
+    const { run, inQueue } = await failedReceipts(new Permanent('no'));
+
+    const { code } = await run(`${DISCARD} ${flag} --ids ledger#a1#1`);
+
+    expect([code, inQueue('outboxDlq').length]).toEqual([1, 2]);
+  });
 });
 
 describe('events erase --inbox', () => {

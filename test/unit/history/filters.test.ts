@@ -27,7 +27,7 @@ describe('a filter option that is given twice', () => {
   };
   const filters = listCommands().flatMap(({ name, command }) =>
     command.options
-      .filter(({ required, long }) => required && !SETTINGS.test(`${name} ${long}`))
+      .filter(({ required, variadic, long }) => required && !variadic && !SETTINGS.test(`${name} ${long}`))
       // Skip options that allow only one choice, because the tests need two different values.
       .filter(
         (option) =>
