@@ -1,4 +1,5 @@
-import { type Source, type Sources, signsUrl } from '../../lambda/authoring/define-sources.ts';
+import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
 import { once } from '../../lambda/core/once.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Deployment } from '../aws/deployment.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { validateRequestWithBody } from 'twilio/lib/webhooks/webhooks.js';
-import { signsUrl } from '../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
 import { days, toEpochSeconds } from '../../lambda/core/time.ts';
 import { chooseScheme } from '../../lambda/forward/choose-scheme.ts';
 import { defineSources, forward, twilio } from '../../lambda/oncehook.ts';

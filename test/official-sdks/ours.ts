@@ -1,4 +1,5 @@
-import { defineSources, type Source, signsUrl } from '../../lambda/authoring/define-sources.ts';
+import { defineSources, type Source } from '../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import type { RejectionReason } from '../../lambda/providers/engine/scheme.ts';

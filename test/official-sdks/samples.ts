@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { prepareDelivery } from '../../cli/send/prepare-delivery.ts';
 import { samplesOf } from '../../cli/send/samples-of.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
-import { signsUrl } from '../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
 import { toEpochSeconds } from '../../lambda/core/time.ts';
 import { chooseScheme } from '../../lambda/forward/choose-scheme.ts';
 import { type AnyPreset, defineSources, forward } from '../../lambda/oncehook.ts';

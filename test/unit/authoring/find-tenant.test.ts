@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { signsUrl } from '../../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../../lambda/authoring/source-conflicts.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { defineSources, forward, github, type Handler, hours, square, tables } from '../../../lambda/oncehook.ts';
 

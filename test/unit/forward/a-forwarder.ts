@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { signsUrl } from '../../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../../lambda/authoring/source-conflicts.ts';
 import { verifyForwardHeader } from '../../../lambda/core/forward/forward-header.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { forward } from '../../../lambda/entry/forward.ts';

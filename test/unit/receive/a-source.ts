@@ -1,5 +1,6 @@
 import { requireSignable } from '../../../cli/send/signable-source.ts';
-import { defineSources, signsUrl } from '../../../lambda/authoring/define-sources.ts';
+import { defineSources } from '../../../lambda/authoring/define-sources.ts';
+import { signsUrl } from '../../../lambda/authoring/source-conflicts.ts';
 import { toEpochSeconds } from '../../../lambda/core/time.ts';
 import type { AnyPreset, WebhookEvent } from '../../../lambda/oncehook.ts';
 import type { Delivery } from '../../support/api-event.ts';
