@@ -337,12 +337,10 @@ describe('the operator commands', () => {
       expect({ args, ...ended }).toMatchObject({ args, code });
       expect(who.denied).toEqual([]);
       for (const grant of grants()) {
-        // `doctor` reads inbox rows only when some events have failed, so this permission is tested with `reconcile`
-        // instead.
-        if (args[0] === 'doctor' && grant.action === 'dynamodb:BatchGetItem') continue;
-        // These also succeed without GetItem on the sequences table, where `doctor` reads the note of `pause`, and
-        // `stats` the names of repairs.
-        if ((args[0] === 'doctor' || args[0] === 'stats') && grant.action === 'dynamodb:GetItem') continue;
+        // Summaries read inbox rows only while an event or message is failing, which can end before the next test. They
+        // also succeed without GetItem on the sequences table, which has the note of `pause` and the names of repairs.
+        const isSummary = args[0] === 'doctor' || args[0] === 'stats' || (args[0] === 'dlq' && args[1] === 'list');
+        if (isSummary && ['dynamodb:BatchGetItem', 'dynamodb:GetItem'].includes(grant.action)) continue;
         const known = [...neededBy.keys()].some(
           (each) => each.action === grant.action && each.resource === grant.resource,
         );
@@ -382,8 +380,8 @@ describe('the operator commands', () => {
       const isListExtra =
         args[0] === 'dlq' &&
         args[1] === 'list' &&
-        (grant.action === 'dynamodb:BatchGetItem' ||
-          (grant.action === 'sqs:GetQueueAttributes' && grant.resource.includes('Outbox')));
+        grant.action === 'sqs:GetQueueAttributes' &&
+        grant.resource.includes('Outbox');
       expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) || isWaitingCount || isListExtra ? 0 : 1);
       expect(
         who.denied.some((deed) => isCovered(grant, deed)),
