@@ -20,7 +20,7 @@ export interface RateLimit<Body = unknown> {
     | ((event: {
         readonly source: string;
         /** A string, as in `WebhookEvent`. */
-        // biome-ignore lint/suspicious/noExplicitAny: see `TenantId`
+        // biome-ignore lint/suspicious/noExplicitAny: a `key` may declare its own event type, whose `tenant` is not a string
         readonly tenant?: any;
         readonly id: string;
         readonly type: string;
