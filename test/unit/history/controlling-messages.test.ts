@@ -3,26 +3,12 @@ import { describeHeld, sampleHeld } from '../../../cli/dlq/held-in-inbox.ts';
 import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
+import { aMailOutage } from './a-mail-outage.ts';
 import { aMailer, mail } from './a-mailer.ts';
-
-/** The mail API is down, and the receipts of `a1` for `cus_a` and `b1` for `cus_b` have failed. */
-async function anOutage(options = {}) {
-  const m = await aMailer(options);
-  m.api.fail();
-  await m.payAs('cus_a', 'a1');
-  await m.payAs('cus_b', 'b1');
-  await m.consume();
-  const idsOf = async (line: string) => (await m.json(`${line} --messages --yes`)).map(({ id }) => id);
-  return {
-    ...m,
-    park: (flags: string) => idsOf(`events park ${flags}`),
-    retry: (flags: string) => idsOf(`events retry ${flags}`),
-  };
-}
 
 describe('events park --messages', () => {
   it.each(['--tag cus_a', 'a1', 'ledger a1'])('stops the message that %s selects, and no other', async (selection) => {
-    const { park, api, pass, inQueue, json } = await anOutage();
+    const { park, api, pass, inQueue, json } = await aMailOutage();
 
     expect(await park(selection)).toEqual(['ledger#a1#1']);
     expect(await json('events list --message-status parked')).toMatchObject([{ eventId: 'a1' }]);
@@ -33,7 +19,7 @@ describe('events park --messages', () => {
   });
 
   it('holds the unattempted messages of a FIFO group before its head', async () => {
-    const { payAs, consume, park, api, pass } = await anOutage({ isFifo: true });
+    const { payAs, consume, park, api, pass } = await aMailOutage({ isFifo: true });
     for (const id of ['a2', 'a3']) await payAs('cus_a', id);
     await consume();
 
@@ -45,7 +31,7 @@ describe('events park --messages', () => {
   });
 
   it.each(['--tag cus_a', '--source ledger --type paid', 'a1'])('covers repairs with %s', async (selection) => {
-    const { release, run, workAll, park } = await anOutage();
+    const { release, run, workAll, park } = await aMailOutage();
     release('fixed', { on: { paid: mail('receipt') }, repairs: { fix: { paid: mail('apology') } } });
     await run('events repair fix --release good --tag cus_a --yes');
     await workAll();
@@ -54,7 +40,7 @@ describe('events park --messages', () => {
   });
 
   it('covers the message of an application that a replay has replaced', async () => {
-    const { release, run, workAll, park } = await anOutage();
+    const { release, run, workAll, park } = await aMailOutage();
     release('fixed', { on: { paid: mail('invoice') } });
     await run('events replay ledger a1 --reason wrong --yes');
     await workAll();
@@ -145,14 +131,14 @@ describe('events park --messages', () => {
   });
 
   it("finds a failing message after its event's row has expired", async () => {
-    const { passDays, park } = await anOutage();
+    const { passDays, park } = await aMailOutage();
     await passDays(15);
 
     expect(await park('--tag cus_a')).toEqual(['ledger#a1#1']);
   });
 
   it('finds a failing message whose ID is too long for its key', async () => {
-    const { payAs, consume, park, retry } = await anOutage();
+    const { payAs, consume, park, retry } = await aMailOutage();
     await payAs('cus_c', 'x'.repeat(250));
     await consume();
 
@@ -161,7 +147,7 @@ describe('events park --messages', () => {
   });
 
   it('creates no row for the message of a repair that is older than the dedup window', async () => {
-    const { release, run, pass, passDays, api, park } = await anOutage();
+    const { release, run, pass, passDays, api, park } = await aMailOutage();
     release('fixed', { on: { paid: mail('receipt') }, repairs: { fix: { paid: mail('apology') } } });
     await run('events repair fix --release good --yes');
     api.recover();
@@ -173,7 +159,7 @@ describe('events park --messages', () => {
   });
 
   it('exits with 2 for a replayed event whose message may have been consumed before the dedup window', async () => {
-    const { run, pass, clock, api, workAll } = await anOutage();
+    const { run, pass, clock, api, workAll } = await aMailOutage();
     api.recover();
     await pass(10);
     for (const _ of [1, 2]) {
@@ -188,7 +174,7 @@ describe('events park --messages', () => {
   });
 
   it('exits with 2 while an attempt is running, and parks the others', async () => {
-    const { api, payAs, consume, run } = await anOutage();
+    const { api, payAs, consume, run } = await aMailOutage();
     let during: Awaited<ReturnType<typeof run>> | undefined;
     api.before = async () => {
       during = await run('events park --messages --all --yes');
@@ -201,7 +187,7 @@ describe('events park --messages', () => {
   });
 
   it('exits with 2 if a message is consumed during the confirmation', async () => {
-    const { api, pass, operate } = await anOutage();
+    const { api, pass, operate } = await aMailOutage();
     const operator = operate();
     Object.assign(operator.context.terminal, {
       isInteractive: true,
@@ -217,7 +203,7 @@ describe('events park --messages', () => {
   });
 
   it('changes nothing without a confirmation, and succeeds when it is repeated', async () => {
-    const { run, park } = await anOutage();
+    const { run, park } = await aMailOutage();
 
     expect(await run('events park --messages --all')).toMatchObject({
       code: 1,
@@ -230,7 +216,7 @@ describe('events park --messages', () => {
   });
 
   it('gives a reason for skipping that suits any number of messages', async () => {
-    const { run, park } = await anOutage();
+    const { run, park } = await aMailOutage();
     await park('--all');
 
     expect((await run('events park --messages --all --yes')).notes).toContain('Skipping 2 messages: already parked');
@@ -238,7 +224,7 @@ describe('events park --messages', () => {
   });
 
   it('says why it parks a message that is already in the DLQ', async () => {
-    const { run, park, pass } = await anOutage();
+    const { run, park, pass } = await aMailOutage();
     await park('a1');
     await pass(10);
 
@@ -259,13 +245,13 @@ describe('events park --messages', () => {
   });
 
   it('explains a filter that matches no event', async () => {
-    const { run } = await anOutage();
+    const { run } = await aMailOutage();
 
     expect((await run('events park --messages --tag cus_x')).notes).toContain('Nothing matches this tag');
   });
 
   it('works without history, and says what it did not check', async () => {
-    const { run } = await anOutage({ isOff: true });
+    const { run } = await aMailOutage({ isOff: true });
 
     const { printed, notes } = await run('events park --messages --source ledger --yes');
 
@@ -275,7 +261,7 @@ describe('events park --messages', () => {
 
 describe('events retry --messages', () => {
   it('sends the selected messages within five minutes, although their next attempt is later', async () => {
-    const { pass, api, retry } = await anOutage();
+    const { pass, api, retry } = await aMailOutage();
     await pass(65);
     api.recover();
 
@@ -286,7 +272,7 @@ describe('events retry --messages', () => {
   });
 
   it('leaves a parked message, and says how to redrive it', async () => {
-    const { park, run } = await anOutage();
+    const { park, run } = await aMailOutage();
     await park('a1');
 
     const { code, printed, notes } = await run('events retry --messages --all --yes');
@@ -302,7 +288,7 @@ describe.each(['retry', 'park'])('events %s', (command) => {
     ['--source ledger --status failed', '2 waiting outbox messages'],
     ['--tag cus_a', '1 waiting outbox message'],
   ])('%s counts the messages that it left out, and still succeeds', async (selection, count) => {
-    const { run } = await anOutage();
+    const { run } = await aMailOutage();
 
     const { code, printed, notes } = await run(`events ${command} ${selection} --json --yes`);
 
@@ -311,7 +297,7 @@ describe.each(['retry', 'park'])('events %s', (command) => {
   });
 
   it('keeps its exit code if the messages cannot be read', async () => {
-    const { run, deployment } = await anOutage();
+    const { run, deployment } = await aMailOutage();
     deployment.hasConsumer = () => Promise.reject(new UserError('Access denied.'));
 
     const { code, notes } = await run(`events ${command} --all`);
@@ -335,7 +321,7 @@ describe.each(['retry', 'park'])('events %s', (command) => {
   });
 
   it('refuses --messages on a stack that release 0.4 deployed', async () => {
-    const { run, mapping } = await anOutage();
+    const { run, mapping } = await aMailOutage();
     mapping.variables = { [WORKER_PROTOCOL.variable]: '1' };
 
     const { code, notes } = await run(`events ${command} --messages --all --yes`);
@@ -350,7 +336,7 @@ describe('a held message', () => {
   it.each(['doctor --no-probes', 'stats', 'stats --source shop', 'dlq list', 'events list --status parked'])(
     'is named by %s until it reaches the DLQ, with the same exit code',
     async (line) => {
-      const { run, park, pass } = await anOutage();
+      const { run, park, pass } = await aMailOutage();
       const before = await run(line);
       await park('a1');
 
@@ -363,7 +349,7 @@ describe('a held message', () => {
   );
 
   it('has no time under "in the DLQ since" until it reaches the DLQ', async () => {
-    const { run, park, pass } = await anOutage();
+    const { run, park, pass } = await aMailOutage();
     await park('a1');
 
     expect((await run('dlq list --queue outbox')).printed[1]).toMatch(/^- +operator .*held/);
@@ -372,7 +358,7 @@ describe('a held message', () => {
   });
 
   it('is reported as discarded when it returns after a discard', async () => {
-    const { run, park, pass, messageOutcomes } = await anOutage();
+    const { run, park, pass, messageOutcomes } = await aMailOutage();
     await park('a1');
     await run('dlq discard --queue outbox --all --reason wrong --yes');
 
@@ -382,89 +368,18 @@ describe('a held message', () => {
   });
 
   it('is counted apart from the DLQ in the JSON of stats', async () => {
-    const { json, park } = await anOutage();
+    const { json, park } = await aMailOutage();
     await park('a1');
 
     expect(await json('stats')).toMatchObject([{ parked: { outbox: 0 }, held: { count: 1, isCapped: false } }]);
   });
 
   it('is counted as a lower bound if more messages have failed than are read', async () => {
-    const { park, deployment, clock } = await anOutage();
+    const { park, deployment, clock } = await aMailOutage();
     await park('--all');
     const services = { inbox: await deployment.inbox(), clock };
 
     expect(await sampleHeld(services, 2)).toEqual({ count: 2, isCapped: false });
     expect(describeHeld(await sampleHeld(services, 1))).toEqual([expect.stringMatching(/^at least 1 parked/)]);
-  });
-});
-
-describe('the console', () => {
-  const WHO = { by: 'ada', reason: 'wrong amount' };
-
-  it('parks the failed messages that match its filters, with the unattempted ones of their events', async () => {
-    const { release, run, workAll, call, api, pass } = await anOutage();
-    release('fixed', { on: { paid: mail('invoice') } });
-    await run('events replay ledger a1 --reason wrong --yes');
-    await workAll();
-
-    const none = await call('waiting-messages/park?messageStatus=failed&source=shop');
-    const { ids } = await call('waiting-messages/park?messageStatus=failed&release=fixed');
-    const results = await call('park', { keys: [...ids, 'ledger#a1#3'], queue: 'outbox', ...WHO });
-    api.recover();
-    await pass(10);
-
-    expect([none.ids, ids]).toEqual([[], ['ledger#a1#1', 'ledger#a1#2']]);
-    expect(results).toMatchObject([{ ok: true }, { ok: true }, { ok: false }]);
-    expect(api.sent).toEqual(['ledger#b1#1']);
-  });
-
-  it("selects one tag's messages, and keeps the tag in its command", async () => {
-    const { call } = await anOutage();
-
-    expect(await call('waiting-messages/retry?messageStatus=failed&tag=cus_a')).toMatchObject({
-      ids: ['ledger#a1#1'],
-      commands: { retry: 'npx oncehook events retry --messages --tag cus_a' },
-    });
-  });
-
-  it("parks a tag's messages also of an event that has had no attempt at any", async () => {
-    const { call, payAs } = await anOutage();
-    await payAs('cus_a', 'a2');
-
-    const { ids } = await call('waiting-messages/park?messageStatus=failed&tag=cus_a');
-
-    expect(ids.toSorted()).toEqual(['ledger#a1#1', 'ledger#a2#1']);
-  });
-
-  it.each([
-    'waiting-messages/park?messageStatus=failed&release=fixed',
-    'waiting-messages/retry?messageStatus=failed&status=cleared',
-    'waiting-events?status=failed&release=fixed',
-  ])('suggests no command for %s, because the command lacks that filter and would select more', async (path) => {
-    const { call } = await anOutage();
-
-    const selected = await call(path);
-
-    expect([selected.isTruncated, selected.commands]).toEqual([false, undefined]);
-  });
-
-  it('retries only the messages that it was given, also without history', async () => {
-    const { call, services } = await anOutage({ isOff: true });
-    const isRequested = async (id: string) => (await services.inbox.read(`outbox:#${id}`))?.row.isRetryRequested;
-
-    expect(await call('waiting-messages/retry')).toMatchObject({
-      ids: ['ledger#a1#1', 'ledger#b1#1'],
-      commands: { retry: 'npx oncehook events retry --messages --all' },
-    });
-    await call('retry', { keys: ['ledger#b1#1'], queue: 'outbox' });
-
-    expect([await isRequested('ledger#a1#1'), await isRequested('ledger#b1#1')]).toEqual([undefined, true]);
-  });
-
-  it('refuses to park outbound webhooks', async () => {
-    const { call, deployment } = await anOutage();
-    Object.assign(deployment, { hasDeliveries: true });
-
-    expect(await call('park', { keys: ['ledger#a1#1'], queue: 'outbox', ...WHO })).toContain('outbound webhooks');
   });
 });
