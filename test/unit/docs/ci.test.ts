@@ -7,7 +7,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { textOf } from './pages.ts';
 
 const FAULT_RUNS = 'npx vitest run --project faults';
-const APPLICATIONS = 'npx vitest run --project apps --project libraries --project git-install';
 
 /** @param failure What the command `failing` does. */
 function runCi(args: readonly string[], failing = '', failure = 'exit 1') {
@@ -25,16 +24,14 @@ function runCi(args: readonly string[], failing = '', failure = 'exit 1') {
   return { status, stdout, steps: stdout.match(/(?<=^== ).+(?=: \d+ s, )/gm) ?? [] };
 }
 
-it("the workflow's groups together run every step of .ci/run without a name, and the applications", () => {
+it("the workflow's groups together run every step of .ci/run without a name", () => {
   const groups = /group: \[(.+)\]/.exec(textOf('.github/workflows/ci.yml'))?.[1]?.split(', ') ?? [];
 
   const everything = runCi([]);
 
   expect(everything.status).toBe(0);
   expect(everything.steps).toContain('npm test');
-  expect([...new Set(groups.flatMap((group) => runCi([group]).steps))].toSorted()).toEqual(
-    [...everything.steps, APPLICATIONS].toSorted(),
-  );
+  expect([...new Set(groups.flatMap((group) => runCi([group]).steps))].toSorted()).toEqual(everything.steps.toSorted());
 });
 
 it('.ci/run installs first, and runs the fault runs last', () => {
