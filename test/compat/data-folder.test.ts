@@ -7,7 +7,7 @@ import { buildStartCommand, toOptions } from '../../packages/local/start-command
 import { startLocalAws } from '../../packages/local/start-local-aws.ts';
 import { deliver, OPTIONS, readAccount, scan } from './data-folder/scenario.ts';
 
-describe.each(['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7', '84e760b0'])(
+describe.each(['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7', '84e760b0', '35b0a73b'])(
   'a --data folder written by %s',
   (release) => {
     const fixtures = join(import.meta.dirname, 'fixtures', release);

@@ -14,7 +14,7 @@ import { createApplication, REPAIRS, workUntil } from './scenario.ts';
 const HOP_MS = 300_000;
 const HOUR_MS = 3_600_000;
 
-describe.each(['84e760b0'])('the backlog left by %s', (release) => {
+describe.each(['84e760b0', '35b0a73b'])('the backlog left by %s', (release) => {
   const dump = decodeDump(readFileSync(new URL(`../fixtures/${release}/backlog.json`, import.meta.url), 'utf8'));
   const messages: readonly { url: string; body: string; groupId?: string; sentAt: never; visibleAt: number }[] =
     dump.messages;

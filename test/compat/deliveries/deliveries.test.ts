@@ -8,7 +8,7 @@ import { factories } from '../../unit/providers/factories.ts';
 import { CASES } from './cases.ts';
 import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
 
-const RELEASES = ['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7', '84e760b0'];
+const RELEASES = ['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7', '84e760b0', '35b0a73b'];
 
 const recordings = RELEASES.flatMap((release) =>
   readFileSync(new URL(`../fixtures/${release}/deliveries.jsonl`, import.meta.url), 'utf8')

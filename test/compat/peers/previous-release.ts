@@ -4,7 +4,7 @@ import type * as Postgres from '../../../lambda/postgres.ts';
 import { anEvent } from '../../support/events.ts';
 
 /** The releases that have `forward` and `db.route`. */
-export const PEER_RELEASES = ['3031d77', 'a26802f7', '84e760b0'] as const;
+export const PEER_RELEASES = ['3031d77', 'a26802f7', '84e760b0', '35b0a73b'] as const;
 
 /** Loads one of a release's two bundles. */
 export const loadPeer = (name: 'postgres' | 'forward', release: string = PEER_RELEASES[0]) =>

@@ -19,7 +19,7 @@ import { createSqlSender, decodeDump } from './scenario.ts';
 const pglite = new PGlite();
 afterAll(() => pglite.close());
 
-describe.each(['0daabcc', '3031d77', 'a26802f7', '84e760b0'])('data stored by %s', (release) => {
+describe.each(['0daabcc', '3031d77', 'a26802f7', '84e760b0', '35b0a73b'])('data stored by %s', (release) => {
   const folder = join(import.meta.dirname, '../fixtures', release);
   const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 
@@ -130,7 +130,7 @@ describe.each(['0daabcc', '3031d77', 'a26802f7', '84e760b0'])('data stored by %s
   });
 });
 
-describe.each(['84e760b0'])('route records and SQL records stored by %s', (release) => {
+describe.each(['84e760b0', '35b0a73b'])('route records and SQL records stored by %s', (release) => {
   const { committedAt, sql, tables, shown } = decodeDump(
     readFileSync(join(import.meta.dirname, '../fixtures', release, 'routes.json'), 'utf8'),
   );

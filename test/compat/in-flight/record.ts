@@ -1,0 +1,73 @@
+/**
+ * Records a release's unfinished work by running its own code: tenants' events, held and discarded messages, a stopped
+ * repair and a partly published event. Releases before 35b0a73b lack these features.
+ *
+ *     node test/compat/in-flight/record.ts RELEASE CHECKOUT
+ */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import { resolve } from 'node:path';
+import { encodeDump } from '../stored/scenario.ts';
+import { createRelay, createShops, QUEUES, STORED_TABLES } from './scenario.ts';
+
+const [release, checkout] = process.argv.slice(2);
+assert(release !== undefined && checkout !== undefined, 'Usage: record.ts RELEASE CHECKOUT');
+
+// The release's test support imports Vitest, which a recording does not use.
+registerHooks({
+  resolve: (specifier, context, next) =>
+    next(specifier === 'vitest' ? 'data:text/javascript,export const inject = () => {}' : specifier, context),
+});
+const load = (path: string) => import(resolve(checkout, path));
+const { aHistory } = await load('test/unit/history/a-history.ts');
+const { aMailer } = await load('test/unit/history/a-mailer.ts');
+
+const shops = await createShops(aMailer);
+async function run(line: string): Promise<void> {
+  shops.clock.advance(1000);
+  const { code, notes } = await shops.run(line);
+  assert.equal(code, 0, notes);
+}
+
+for (const id of ['repaired', 'stopped', 'queued']) await shops.payFor('acme', id);
+await shops.consume();
+
+shops.api.fail();
+for (const id of ['discarded', 'held']) await shops.payFor('acme', id);
+await shops.payFor('globex', 'held');
+await shops.consume();
+await run('events park --messages discarded --tenant acme --yes');
+await run('dlq discard --queue outbox --all --reason wrong --yes');
+await run('events park --messages held --tenant acme --yes');
+
+// Of three repairs, one is applied, one is parked by the stop, and one is still in the queue.
+await run('events repair tenfold repaired --tenant acme --yes');
+await shops.workAll();
+await run('events repair tenfold stopped --tenant acme --yes');
+await run('events repair tenfold queued --tenant acme --yes');
+await run('events repair tenfold --stop');
+await shops.work();
+
+shops.failing.add('failing');
+for (const tenant of ['acme', 'globex']) await shops.payFor(tenant, 'failing');
+
+const relay = await createRelay(aHistory, await load('lambda/oncehook.ts'));
+relay.down.add('audit');
+await relay.deliver('partly', 'paid', {}, 'relay');
+await relay.workAll();
+
+async function dump(h: typeof shops | typeof relay) {
+  const tables: Record<string, unknown> = {};
+  for (const table of STORED_TABLES) tables[table] = await h.items(table);
+  const messages = QUEUES.flatMap((url) =>
+    h.queues.messages(url).map(({ body, attributes, groupId, sentAt, visibleAt }) => {
+      return { url, body, attributes, groupId, sentAt, visibleAt };
+    }),
+  );
+  return { now: h.clock.now(), tables, messages, listed: await h.json('events list') };
+}
+writeFileSync(
+  resolve(import.meta.dirname, '../fixtures', release, 'in-flight.json'),
+  encodeDump({ shops: await dump(shops), relay: { ...(await dump(relay)), sent: relay.sent } }),
+);
