@@ -24,9 +24,9 @@ it("the upgrade guide's commands upgrade a 0.1.0 project so that it no longer ne
     devDependencies: { 'oncehook-local': 'file:../oncehook/dist/oncehook-local-0.1.0.tgz' },
   });
   await run('(cd ../oncehook/dist && npm pack ./main ./local) && npm install && rm -r ../oncehook/dist');
-  symlinkSync(join(root, 'dist'), join(folder, 'oncehook/dist'));
+  for (const path of ['dist', 'package.json']) symlinkSync(join(root, path), join(folder, 'oncehook', path));
 
-  await run(commandsOf('docs/operations/upgrade.md').slice(0, 3).join(' && '));
+  await run(commandsOf('docs/operations/upgrade.md').slice(0, 4).join(' && '));
   await run('rm -r ../oncehook && npm ci --cache ../empty-cache');
 
   expect(await run('node_modules/.bin/oncehook --version')).toBe(`${version}\n`);

@@ -9,7 +9,7 @@ import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
 import { anchorsOf, codeOf, commandsOf, pages, readmes, root, rowsOf, sectionOf, textOf } from './pages.ts';
 
-const { scripts, version } = JSON.parse(textOf('package.json'));
+const { scripts } = JSON.parse(textOf('package.json'));
 
 const unknownScripts = (text: string): readonly string[] =>
   [...text.matchAll(/\bnpm\s+run\s+(?:--silent\s+)?([\w:-]+)/g)].flatMap(([, name = '']) =>
@@ -42,12 +42,11 @@ describe.each(pages)('%s', (page) => {
     expect(unknownScripts(textOf(page))).toEqual([]);
   });
 
-  it("installs only this version's tarballs, and never our names from a registry", () => {
+  it('installs no tarball by a fixed version, and never our names from a registry', () => {
     const fromRegistry = /npm (i|install) (.* )?oncehook(-local)?(@| |$)|npx oncehook init/;
-    const tarballs = textOf(page).match(/\d+\.\d+\.\d+\.tgz/g) ?? [];
 
     expect(codeOf(page).filter((code) => fromRegistry.test(code))).toEqual([]);
-    expect(tarballs.filter((tarball) => tarball !== `${version}.tgz`)).toEqual([]);
+    expect(codeOf(page).filter((code) => /\b(cp|npm) .*\d\.tgz/.test(code))).toEqual([]);
   });
 
   it('mentions only repository files that exist', () => {
