@@ -27,6 +27,7 @@ import { writeCases } from '../support/memory-dynamodb/parity/write-cases.ts';
  * - Numbers are returned without trailing zeros, including in sets and sums.
  * - UPDATED_OLD and UPDATED_NEW return only the nested path that was updated. Local returns the whole attribute.
  * - An Update in a transaction requires an expression. Local does not require one.
+ * - Only an index's projected attributes count toward the 1 MB of a page. Local counts whole items.
  */
 
 const endpoint = inject('dynamodbEndpoint') ?? '';

@@ -21,6 +21,13 @@ describe('events erase', () => {
     expect((await h.run('events export shop paid')).notes).toContain('was erased');
   });
 
+  it('erases all 100 events of a tag, although their payloads exceed 1 MB', async () => {
+    const h = await aHistory();
+    for (let n = 0; n < 100; n += 1) await h.deliver(`e${n}`, 'paid', { text: noise(14_000) });
+
+    expect((await h.run(`${ERASE} --tag cus_7`)).printed).toHaveLength(100);
+  });
+
   it('is not undone by a history write that is still queued', async () => {
     const h = await aHistory();
     h.setOutage(true);

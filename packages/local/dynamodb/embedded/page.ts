@@ -39,13 +39,16 @@ const pick = (item: Item, names: readonly string[]): Item =>
     names.map((name) => [name]),
   );
 
-function take(items: readonly Item[], limit: number | undefined): readonly Item[] {
+/** Takes one page of items as the view stores them. Only an index's projected attributes count toward the size. */
+function take({ visible }: View, candidates: readonly Item[], limit: number | undefined): readonly Item[] {
+  const read: Item[] = [];
   let bytes = 0;
-  const full = items.findIndex((item, index) => {
+  for (const candidate of candidates) {
+    const item = visible === undefined ? candidate : pick(candidate, visible);
     bytes += itemSize(item);
-    return index + 1 === limit || bytes > MAX_PAGE_BYTES;
-  });
-  return full === -1 ? items : items.slice(0, full + 1);
+    if (read.push(item) === limit || bytes > MAX_PAGE_BYTES) break;
+  }
+  return read;
 }
 
 /**
@@ -56,11 +59,9 @@ export function readPage(view: View, candidates: readonly Item[], request: PageR
     throw validationException('Limit must be greater than or equal to 1');
   }
   if (request.select !== undefined && request.select !== 'COUNT') throw new NotModelled(`Select: ${request.select}`);
-  const read = take(candidates, request.limit);
-  const { visible, positionNames } = view;
-  const seen = visible === undefined ? read : read.map((item) => pick(item, visible));
+  const read = take(view, candidates, request.limit);
   const { filter, projection } = request;
-  const matching = filter === undefined ? seen : seen.filter((item) => evaluate(filter, item));
+  const matching = filter === undefined ? read : read.filter((item) => evaluate(filter, item));
   const shown = projection === undefined ? matching : matching.map((item) => project(item, projection));
   const last = read.at(-1);
   const isEnd = read.length === candidates.length && read.length !== request.limit;
@@ -68,6 +69,6 @@ export function readPage(view: View, candidates: readonly Item[], request: PageR
     ...(request.select === 'COUNT' ? {} : { Items: shown.map(copyItem) }),
     Count: matching.length,
     ScannedCount: read.length,
-    ...(last === undefined || isEnd ? {} : { LastEvaluatedKey: copyItem(pick(last, positionNames)) }),
+    ...(last === undefined || isEnd ? {} : { LastEvaluatedKey: copyItem(pick(last, view.positionNames)) }),
   };
 }

@@ -63,6 +63,15 @@ describe('a scan', () => {
     expect(Count).toBe(11);
     expect(LastEvaluatedKey).toBeDefined();
   });
+
+  it('of a keys-only index counts only the keys toward the 1 MB', async () => {
+    const large = { attention: S('failed#1'), fill: S('x'.repeat(100_000)) };
+    const store = await storeWith(Array.from({ length: 12 }, (_, index) => event(large, `e${index}`)));
+
+    const page = await store.send(new ScanCommand({ TableName: EVENTS, IndexName: 'byAttention' }));
+
+    expect([page.Count, page.LastEvaluatedKey]).toEqual([12, undefined]);
+  });
 });
 
 describe('a query', () => {
