@@ -1,4 +1,4 @@
-import { QueryCommand, ScanCommand, UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { ScanCommand, UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import {
   buildClear,
   buildCreateCleared,
@@ -10,6 +10,7 @@ import {
   buildPark,
 } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
+import { queryItems } from '../../lambda/adapters/dynamodb/query-items.ts';
 import { SLOTS_STATUS } from '../../lambda/adapters/dynamodb/rate-buckets.ts';
 import { createReadRecords } from '../../lambda/adapters/dynamodb/read-records.ts';
 import { itemOf } from '../../lambda/adapters/dynamodb/send-commit.ts';
@@ -65,15 +66,16 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
     limit = PAGE_KEYS,
   ) =>
     ask('Query', () =>
-      client.send(
-        new QueryCommand({
+      queryItems(
+        client,
+        {
           TableName: table,
           IndexName: INBOX.attentionIndex,
           KeyConditionExpression: `${INBOX.attentionAttribute} = :attention`,
           ExpressionAttributeValues: encodeItem({ ':attention': `${status}#${shard}` }),
-          Limit: limit,
-          ...(from === undefined ? {} : { ExclusiveStartKey: from }),
-        }),
+        },
+        limit,
+        from,
       ),
     );
 
@@ -85,8 +87,8 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
       Array.from({ length: ATTENTION_SHARDS }, (_, n) => queryAttention(status, n, undefined, limit)),
     );
     return {
-      pages: responses.map(({ Items = [] }) => Items.flatMap(({ id }) => id?.S ?? [])),
-      isComplete: responses.every((response) => response.LastEvaluatedKey === undefined),
+      pages: responses.map(({ items }) => items.flatMap(({ id }) => id?.S ?? [])),
+      isComplete: responses.every(({ next }) => next === undefined),
     };
   }
 
@@ -103,7 +105,7 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
     for (let shard = 0; shard < ATTENTION_SHARDS; shard += 1) {
       let from: WireItem | undefined;
       do {
-        const { Items: keys = [], LastEvaluatedKey: next } = await queryAttention(status, shard, from);
+        const { items: keys, next } = await queryAttention(status, shard, from);
         const wanted = keys.flatMap(({ id }) => (id?.S !== undefined && isWanted(id.S) ? [id] : []));
         for (let n = 0; n < wanted.length; n += READS_AT_ONCE) {
           const items = await Promise.all(wanted.slice(n, n + READS_AT_ONCE).map((id) => get({ id }, false)));
@@ -131,9 +133,9 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
       for (let shard = 0; shard < ATTENTION_SHARDS; shard += 1) {
         let from: WireItem | undefined;
         do {
-          const { Items = [], LastEvaluatedKey } = await queryAttention(status, shard, from);
-          yield Items.flatMap(({ id }) => id?.S ?? []);
-          from = LastEvaluatedKey;
+          const { items, next } = await queryAttention(status, shard, from);
+          yield items.flatMap(({ id }) => id?.S ?? []);
+          from = next;
         } while (from !== undefined);
       }
     },
@@ -164,13 +166,13 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
       const buckets: WireItem[] = [];
       let from: WireItem | undefined;
       do {
-        const { Items = [], LastEvaluatedKey } = await queryAttention(SLOTS_STATUS, 0, from);
-        const keys = Items.flatMap(({ id }) => (id === undefined ? [] : [{ id }]));
+        const { items: indexed, next } = await queryAttention(SLOTS_STATUS, 0, from);
+        const keys = indexed.flatMap(({ id }) => (id === undefined ? [] : [{ id }]));
         for (let n = 0; n < keys.length; n += READS_AT_ONCE) {
           const items = await Promise.all(keys.slice(n, n + READS_AT_ONCE).map((key) => get(key, false)));
           buckets.push(...items.filter((item) => item !== undefined));
         }
-        from = LastEvaluatedKey;
+        from = next;
       } while (from !== undefined);
       return slotWaitsOf(buckets, now);
     },

@@ -1,14 +1,9 @@
-import {
-  BatchGetItemCommand,
-  type DynamoDBClient,
-  GetItemCommand,
-  QueryCommand,
-  UpdateItemCommand,
-} from '@aws-sdk/client-dynamodb';
+import { BatchGetItemCommand, type DynamoDBClient, GetItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { HISTORY } from '../../contract.ts';
 import type { HistoryRecord } from '../../core/history/history-record.ts';
 import type { SlotWrites } from '../../core/history/route-response.ts';
 import type { EpochMs } from '../../core/time.ts';
+import { queryItems } from '../dynamodb/query-items.ts';
 import { itemOf } from '../dynamodb/send-commit.ts';
 import { isConditionFailed } from '../dynamodb/translate-error.ts';
 import {
@@ -30,7 +25,6 @@ export interface IndexQuery {
   /** Inclusive. @default the last position */
   readonly to?: string | undefined;
   readonly newestFirst?: boolean;
-  /** At most 1,000, which fits one response. */
   readonly limit: number;
 }
 
@@ -54,7 +48,7 @@ export interface HistoryTable {
    * Saves a record's first revision. If the record exists, returns it instead, which needs permission to read payloads.
    */
   create(record: HistoryRecord, payload: StoredPayload | undefined): Promise<'created' | HistoryRecord | undefined>;
-  /** Eventually consistent. */
+  /** Eventually consistent. It returns fewer than `limit` entries only if the range has no more. */
   query(query: IndexQuery): Promise<readonly IndexEntry[]>;
 }
 
@@ -115,18 +109,16 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
     },
     async query({ index, partition, from = '0', to = 'z', newestFirst = false, limit }) {
       if (from > to) return [];
-      const { Items = [] } = await client.send(
-        new QueryCommand({
-          TableName: table,
-          IndexName: index,
-          KeyConditionExpression: '#partition = :partition AND #position BETWEEN :from AND :to',
-          ExpressionAttributeNames: { '#partition': index, '#position': HISTORY.indexSortKey },
-          ExpressionAttributeValues: { ':partition': { S: partition }, ':from': { S: from }, ':to': { S: to } },
-          ScanIndexForward: !newestFirst,
-          Limit: limit,
-        }),
-      );
-      return Items.map((item) => ({ key: item['id']?.S ?? '', position: item[HISTORY.indexSortKey]?.S ?? '' }));
+      const input = {
+        TableName: table,
+        IndexName: index,
+        KeyConditionExpression: '#partition = :partition AND #position BETWEEN :from AND :to',
+        ExpressionAttributeNames: { '#partition': index, '#position': HISTORY.indexSortKey },
+        ExpressionAttributeValues: { ':partition': { S: partition }, ':from': { S: from }, ':to': { S: to } },
+        ScanIndexForward: !newestFirst,
+      };
+      const { items } = await queryItems(client, input, limit);
+      return items.map((item) => ({ key: item['id']?.S ?? '', position: item[HISTORY.indexSortKey]?.S ?? '' }));
     },
   };
 }
