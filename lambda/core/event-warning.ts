@@ -13,6 +13,8 @@ const ADVICE = {
     'The handler returned while a work.get or work.query was running, as happens with forEach(async …). Check whether the writes after that read are missing. Await the read, and set strict: true to stop such events.',
   'failed-call':
     'A step returned an AWS response with failed or unprocessed entries, or with a FunctionError, and was recorded as done. The log names the step. Check what is missing, and make the step throw in that case, or use publish().',
+  'suspect-name':
+    'An alsoOnce name or order.resource contains undefined, null, NaN or [object Object], so other events with that name may have been skipped. Check the ID before you use it. Then list the superseded events, and replay those that were skipped wrongly. If the name is correct, add the warning to ignoreWarnings.',
   'outside-query':
     "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Await every query and use the ambient client that you passed to the adapter, or wrap the query in outsideTransaction().",
   'caught-error':
@@ -55,6 +57,7 @@ export const HANDLER_WARNINGS: readonly IgnorableWarning[] = [
   'rejected-work',
   'unawaited-read',
   'failed-call',
+  'suspect-name',
 ];
 
 /** A sign that a handler or consumer returned without finishing its work. */
@@ -62,7 +65,7 @@ export type HandlerWarning = 'error-result' | 'rejected-work' | 'unawaited-read'
 
 // `HandlerWarning` must not grow, because programs switch over it.
 /** A warning that `ignoreWarnings` accepts. Later releases may add more. */
-export type IgnorableWarning = HandlerWarning | 'failed-call';
+export type IgnorableWarning = HandlerWarning | 'failed-call' | 'suspect-name';
 
 /** Whether `strict` turns a warning into a failure. */
 export const isStrictWarning = (word: string): word is HandlerWarning => STRICT_WARNINGS.some((each) => each === word);

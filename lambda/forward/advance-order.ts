@@ -15,6 +15,8 @@
  *   attempt's claim.
  */
 import { decideOrder, stopOf } from '../process/check-order.ts';
+import { reportMistakes } from '../process/handler/review-run.ts';
+import { findSuspectName } from '../process/handler/suspect-name.ts';
 import { retryWrite } from '../process/retry-write.ts';
 import type { Run } from '../process/store.ts';
 import { retrySoon, type Verdict } from '../process/verdict.ts';
@@ -24,6 +26,9 @@ export async function advanceOrder(run: Run): Promise<Verdict | undefined> {
   const { deps, rule, claim, invocation, input } = run;
   const { order } = input;
   if (order === undefined) return undefined;
+  const suspect = findSuspectName('order.resource', order.resource);
+  if (suspect !== undefined && rule.ignoreWarnings?.includes(suspect.warning) !== true)
+    for (const warning of reportMistakes(deps, claim.event, [suspect])) run.warnings.add(warning);
   const hold = (needsScopeRow: boolean) =>
     retryWrite(deps, invocation, () => deps.inbox.holdSequences({ claim, order, needsScopeRow }));
 

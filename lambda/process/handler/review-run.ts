@@ -48,6 +48,7 @@ const MESSAGES: Readonly<Record<IgnorableWarning, string>> = {
   'rejected-work': 'the handler returned although a work call was rejected',
   'unawaited-read': 'the handler returned before a read had finished',
   'failed-call': 'an AWS call in a step failed with status 200',
+  'suspect-name': 'a name seems to lack its ID, so unrelated events may be skipped',
 };
 
 /** Logs each mistake with its cause and line, and returns the warnings. */

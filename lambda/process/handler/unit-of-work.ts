@@ -77,6 +77,7 @@ export function createUnitOfWork(
   const messages: OutboxMessage[] = [];
   let alsoOnce: ChangeName | undefined;
   const calls = watchCalls((error) => reportLateCall(options, claim.event, error));
+  calls.noteName('order.resource', options.order?.resource);
   let hasRead = false;
   let runningNamedSteps = 0;
 
@@ -147,6 +148,7 @@ export function createUnitOfWork(
       if (alsoOnce?.key === named.key) return;
       if (alsoOnce !== undefined) throw invalidWork('work.alsoOnce: it was already called with a different name');
       checkFits('work.alsoOnce', { alsoOnce: named });
+      calls.noteName('work.alsoOnce', name);
       alsoOnce = named;
     },
   };

@@ -3,9 +3,10 @@ import { isOncehookError } from '../../core/errors.ts';
 import type { IgnorableWarning } from '../../core/event-warning.ts';
 import { abandon } from './abandon.ts';
 import { failedFieldOf } from './failed-call.ts';
+import { findSuspectName } from './suspect-name.ts';
 import { invalidWork } from './writes.ts';
 
-/** A sign that a handler returned without finishing its event. */
+/** A sign that a handler returned without finishing its event, or named it wrongly. */
 export interface Mistake {
   readonly warning: IgnorableWarning;
   /** The error that is logged, or that fails the attempt under `strict`. */
@@ -27,13 +28,15 @@ export interface CallWatch {
   read: CallWatch['request'];
   /** Checks a step's result for a failure that AWS reported with status 200, and returns the result. */
   noteStep<Result>(name: string, result: Result): Result;
+  /** Checks a name by which other events are skipped. */
+  noteName(...args: Parameters<typeof findSuspectName>): void;
   /** Call as soon as the handler has returned or thrown. */
   noteReturn(): void;
   /** Makes all further calls late. */
   close(): void;
   /** @throws OncehookError `INVALID_WORK` after `close`. */
   requireOpen(name: string): void;
-  /** The first rejected call, the first read that outlived the handler, and the first step with a failed call. */
+  /** The first rejected call, read that outlived the handler, step with a failed call, and suspect name. */
   mistakes(): readonly Mistake[];
 }
 
@@ -51,6 +54,7 @@ export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
   let rejected: Mistake | undefined;
   let unawaited: Mistake | undefined;
   let failed: Mistake | undefined;
+  let suspect: Mistake | undefined;
   /** For each running read, an error with the stack of its call. */
   const running = new Set<Error>();
   const reported = new Set<string>();
@@ -106,6 +110,9 @@ export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
         failed ??= { warning: 'failed-call', error: new Error(`step ${name} reported a failure in ${field}`) };
       return result;
     },
+    noteName(of, name) {
+      suspect ??= findSuspectName(of, name);
+    },
     noteReturn() {
       const [error] = running;
       if (error !== undefined) unawaited = { warning: 'unawaited-read', error };
@@ -117,6 +124,6 @@ export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
     requireOpen(name) {
       if (!isOpen) throw lateCall(name);
     },
-    mistakes: () => [rejected, unawaited, failed].filter((mistake) => mistake !== undefined),
+    mistakes: () => [rejected, unawaited, failed, suspect].filter((mistake) => mistake !== undefined),
   };
 }

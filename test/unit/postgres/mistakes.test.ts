@@ -76,6 +76,16 @@ it('a strict SQL handler whose step returns a failed AWS call commits with faile
   expect(await deliver(handler, { strict: true })).toMatchObject({ warnings: ['failed-call'], rows: 1 });
 });
 
+it.each([
+  [
+    'prepare',
+    db.handler({ prepare: async (_event, work) => work.alsoOnce('paid:null'), apply: insertThen(async () => {}) }),
+  ],
+  ['apply', db.handler(insertThen(async (work) => work.alsoOnce('paid:null')))],
+])('a strict SQL handler that gives a suspect name in %s commits with suspect-name', async (_phase, handler) => {
+  expect(await deliver(handler, { strict: true })).toMatchObject({ warnings: ['suspect-name'], rows: 1 });
+});
+
 it('a strict SQL consumer that returns an Error is rolled back', async () => {
   const consumer = db.consumer(
     insertThen(async () => new Error('no mail')),
