@@ -1,3 +1,4 @@
+import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import type { EpochMs } from '../../core/time.ts';
 import type { AnyPreset } from './preset.ts';
 
@@ -35,3 +36,9 @@ export interface ProviderSamples {
 
 /** Converts to epoch seconds, rounding down as providers do. */
 export const toSeconds = (now: EpochMs): number => Math.floor(now / 1000);
+
+/**
+ * The number in the IDs of a sample's payments, invoices and orders. It depends only on the event's ID, so that two
+ * events are never twins by accident. Its 48 bits are exact in JSON.
+ */
+export const serialOf = (eventId: string): number => Number.parseInt(sha256Hex(eventId).slice(0, 12), 16);

@@ -1,4 +1,4 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, serialOf } from '../engine/sample.ts';
 
 const event: BuildSample = ({ id, type, iso }) => {
   const [resource = '', action = 'created'] = type.split('.');
@@ -9,7 +9,7 @@ const event: BuildSample = ({ id, type, iso }) => {
         created_at: iso,
         resource_type: resource,
         action,
-        links: { [resource.replace(/s$/, '')]: 'PM00SAMPLE001' },
+        links: { [resource.replace(/s$/, '')]: resource === 'payments' ? `PM${serialOf(id)}` : 'PM00SAMPLE001' },
         details: { origin: 'gocardless', cause: `${resource.replace(/s$/, '')}_${action}`, description: 'A sample.' },
         metadata: {},
       },

@@ -1,4 +1,4 @@
-import type { BuildSample, ProviderSamples, SampleEvent } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, type SampleEvent, serialOf } from '../engine/sample.ts';
 
 const CURRENCY = 'EUR';
 const MONTHLY = { interval: 'month', frequency: 1 };
@@ -67,10 +67,12 @@ const details = (iso: string) => ({
   ],
 });
 
+const transactionId = ({ id }: SampleEvent): string => `txn_sample_${serialOf(id)}`;
+
 function transaction(sample: SampleEvent) {
   const { iso } = sample;
   return {
-    id: 'txn_sample',
+    id: transactionId(sample),
     status: 'completed',
     ...BUYER,
     origin: 'web',
@@ -126,7 +128,7 @@ const event =
 export const samples: ProviderSamples = {
   types: {
     'transaction.completed': event(transaction),
-    'subscription.created': event((sample) => ({ ...subscription(sample), transaction_id: 'txn_sample' })),
+    'subscription.created': event((sample) => ({ ...subscription(sample), transaction_id: transactionId(sample) })),
     'subscription.activated': event(subscription),
     'subscription.updated': event(subscription),
     'subscription.canceled': event((sample) => ({

@@ -1,4 +1,4 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, serialOf } from '../engine/sample.ts';
 
 const CUSTOMER = {
   id: '5a3f1c00-0000-4000-8000-000000000001',
@@ -8,8 +8,8 @@ const CUSTOMER = {
 const SUBSCRIPTION_ID = '5a3f1c00-0000-4000-8000-000000000002';
 
 const event =
-  (data: object): BuildSample =>
-  ({ type, iso }) => ({
+  (data: (eventId: string) => object): BuildSample =>
+  ({ id, type, iso }) => ({
     type,
     timestamp: iso,
     data: {
@@ -19,21 +19,21 @@ const event =
       customer_id: CUSTOMER.id,
       customer: CUSTOMER,
       metadata: {},
-      ...data,
+      ...data(id),
     },
   });
 
-const subscription = (status: string): BuildSample => event({ id: SUBSCRIPTION_ID, status, amount: 4900 });
+const subscription = (status: string): BuildSample => event(() => ({ id: SUBSCRIPTION_ID, status, amount: 4900 }));
 
 export const samples: ProviderSamples = {
   isPartial: true,
   types: {
-    'order.paid': event({
-      id: '5a3f1c00-0000-4000-8000-000000000003',
+    'order.paid': event((id) => ({
+      id: `5a3f1c00-0000-4000-8000-${serialOf(id).toString(16).padStart(12, '0')}`,
       status: 'paid',
       total_amount: 4900,
       subscription_id: SUBSCRIPTION_ID,
-    }),
+    })),
     'subscription.active': subscription('active'),
     'subscription.created': subscription('active'),
     'subscription.updated': subscription('active'),

@@ -1,4 +1,4 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, serialOf } from '../engine/sample.ts';
 
 const MONTH_MS = 30 * 86_400_000;
 
@@ -17,7 +17,7 @@ const event: BuildSample = ({ id, type, now }) => ({
     store: 'APP_STORE',
     expiration_at_ms: type === 'EXPIRATION' ? now : now + MONTH_MS,
     original_transaction_id: '7001',
-    transaction_id: String(now),
+    transaction_id: String(serialOf(id)),
   },
 });
 

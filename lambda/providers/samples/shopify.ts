@@ -1,8 +1,8 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, serialOf } from '../engine/sample.ts';
 
-const order: BuildSample = ({ iso }) => ({
-  id: 6_200_000_000_123,
-  admin_graphql_api_id: 'gid://shopify/Order/6200000000123',
+const order: BuildSample = ({ id, iso }) => ({
+  id: serialOf(id),
+  admin_graphql_api_id: `gid://shopify/Order/${serialOf(id)}`,
   created_at: iso,
   updated_at: iso,
   currency: 'EUR',
@@ -16,5 +16,5 @@ const order: BuildSample = ({ iso }) => ({
 export const samples: ProviderSamples = {
   isPartial: true,
   types: { 'orders/create': order, 'orders/paid': order },
-  generic: ({ iso }) => ({ id: 6_200_000_000_123, updated_at: iso }),
+  generic: ({ id, iso }) => ({ id: serialOf(id), updated_at: iso }),
 };

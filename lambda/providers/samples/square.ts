@@ -1,4 +1,4 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, serialOf } from '../engine/sample.ts';
 
 const event = (id: string, type: string, iso: string) => ({
   merchant_id: 'SAMPLE0000001',
@@ -11,10 +11,10 @@ const payment: BuildSample = ({ id, type, now, iso }) => ({
   ...event(id, type, iso),
   data: {
     type: 'payment',
-    id: 'payment-sample',
+    id: `payment-sample-${serialOf(id)}`,
     object: {
       payment: {
-        id: 'payment-sample',
+        id: `payment-sample-${serialOf(id)}`,
         status: 'COMPLETED',
         version: Math.floor(now / 1000),
         amount_money: { amount: 850, currency: 'USD' },

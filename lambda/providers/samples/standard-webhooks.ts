@@ -1,9 +1,9 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+import { type BuildSample, type ProviderSamples, serialOf } from '../engine/sample.ts';
 
-const slipCredited: BuildSample = ({ type, now, iso }) => ({
+const slipCredited: BuildSample = ({ id, type, iso }) => ({
   type,
   timestamp: iso,
-  data: { account: 'stall-17', amount: 1250, slip: `S-${Math.floor(now / 1000)}` },
+  data: { account: 'stall-17', amount: 1250, slip: `S-${serialOf(id)}` },
 });
 
 // The sequence is the current time, so a later run counts as a later change of the account.
@@ -13,7 +13,7 @@ const accountUpdated: BuildSample = ({ type, now, iso }) => ({
   data: { account: 'stall-17', plan: 'weekly', sequence: now },
 });
 
-/** The two event types of the `bazaar` example. The event ID is sent in a header, so the bodies do not contain it. */
+/** The two event types of the `bazaar` example. The event ID is sent in a header. */
 export const samples: ProviderSamples = {
   types: { 'slip.credited': slipCredited, 'account.updated': accountUpdated },
   generic: ({ type, iso }) => ({ type, timestamp: iso, data: {} }),

@@ -1,5 +1,5 @@
 import type Stripe from 'stripe';
-import { AMOUNT, CUSTOMER, DAY_SECONDS, listOf, nulls, SUBSCRIPTION_ID } from './fields.ts';
+import { AMOUNT, CUSTOMER, DAY_SECONDS, listOf, nulls, type Origin, SUBSCRIPTION_ID } from './fields.ts';
 
 const ITEM_ID = 'si_sample_lighthouse';
 const PERIOD_SECONDS = 30 * DAY_SECONDS;
@@ -45,7 +45,7 @@ const item = (created: number): Stripe.SubscriptionItem => ({
 });
 
 /** An active monthly subscription. */
-export const subscription = (created: number): Stripe.Subscription => ({
+export const subscription = ({ created, serial }: Origin): Stripe.Subscription => ({
   id: SUBSCRIPTION_ID,
   object: 'subscription',
   customer: CUSTOMER.id,
@@ -63,7 +63,7 @@ export const subscription = (created: number): Stripe.Subscription => ({
   discounts: [],
   invoice_settings: { issuer: { type: 'self' }, ...nulls('account_tax_ids custom_fields description footer') },
   items: listOf(`/v1/subscription_items?subscription=${SUBSCRIPTION_ID}`, item(created)),
-  latest_invoice: `in_sample_${created}`,
+  latest_invoice: `in_sample_${serial}`,
   start_date: created,
   ...nulls(
     'application application_fee_percent billing_cycle_anchor_config billing_thresholds cancel_at canceled_at',
@@ -74,14 +74,14 @@ export const subscription = (created: number): Stripe.Subscription => ({
   ),
 });
 
-const line = (created: number): Stripe.InvoiceLineItem => ({
-  id: `il_sample_${created}`,
+const line = ({ created, serial }: Origin): Stripe.InvoiceLineItem => ({
+  id: `il_sample_${serial}`,
   object: 'line_item',
   amount: AMOUNT,
   currency: 'eur',
   discountable: true,
   discounts: [],
-  invoice: `in_sample_${created}`,
+  invoice: `in_sample_${serial}`,
   livemode: false,
   metadata: {},
   parent: {
@@ -106,8 +106,8 @@ const line = (created: number): Stripe.InvoiceLineItem => ({
 });
 
 /** An invoice of the subscription after one payment attempt. */
-export const invoice = (created: number, status: 'paid' | 'open' | 'uncollectible'): Stripe.Invoice => ({
-  id: `in_sample_${created}`,
+export const invoice = ({ created, serial }: Origin, status: 'paid' | 'open' | 'uncollectible'): Stripe.Invoice => ({
+  id: `in_sample_${serial}`,
   object: 'invoice',
   customer: CUSTOMER.id,
   status,
@@ -130,7 +130,7 @@ export const invoice = (created: number, status: 'paid' | 'open' | 'uncollectibl
   default_tax_rates: [],
   discounts: [],
   issuer: { type: 'self' },
-  lines: listOf(`/v1/invoices/in_sample_${created}/lines`, line(created)),
+  lines: listOf(`/v1/invoices/in_sample_${serial}/lines`, line({ created, serial })),
   next_payment_attempt: status === 'open' ? created + 3 * DAY_SECONDS : null,
   number: 'LHB-0042',
   parent: {

@@ -25,3 +25,10 @@ export const listOf = <Item>(url: string, item: Item): Stripe.ApiList<Item> => (
   has_more: false,
   url,
 });
+
+/** What distinguishes the objects of one sample event from those of another. */
+export interface Origin {
+  /** In epoch seconds. */
+  readonly created: number;
+  readonly serial: number;
+}

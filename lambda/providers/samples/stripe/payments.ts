@@ -1,10 +1,10 @@
 import type Stripe from 'stripe';
-import { AMOUNT, CUSTOMER, DAY_SECONDS, nulls, SUBSCRIPTION_ID } from './fields.ts';
+import { AMOUNT, CUSTOMER, DAY_SECONDS, nulls, type Origin, SUBSCRIPTION_ID } from './fields.ts';
 
 const CONTACT = { name: CUSTOMER.name, email: CUSTOMER.email, address: null, phone: null };
 
 /** The customer of every sample. */
-export const customer = (created: number): Stripe.Customer => ({
+export const customer = ({ created }: Origin): Stripe.Customer => ({
   ...CUSTOMER,
   object: 'customer',
   balance: 0,
@@ -16,8 +16,8 @@ export const customer = (created: number): Stripe.Customer => ({
 });
 
 /** The completed Checkout Session that started the subscription. */
-export const checkoutSession = (created: number): Stripe.Checkout.Session => ({
-  id: `cs_test_sample_${created}`,
+export const checkoutSession = ({ created, serial }: Origin): Stripe.Checkout.Session => ({
+  id: `cs_test_sample_${serial}`,
   object: 'checkout.session',
   customer: CUSTOMER.id,
   status: 'complete',
@@ -33,7 +33,7 @@ export const checkoutSession = (created: number): Stripe.Checkout.Session => ({
   custom_text: nulls('after_submit shipping_address submit terms_of_service_acceptance'),
   customer_details: { ...CONTACT, ...nulls('business_name individual_name tax_exempt tax_ids') },
   expires_at: created + DAY_SECONDS,
-  invoice: `in_sample_${created}`,
+  invoice: `in_sample_${serial}`,
   mode: 'subscription',
   payment_method_types: ['card'],
   payment_status: 'paid',
@@ -51,8 +51,8 @@ export const checkoutSession = (created: number): Stripe.Checkout.Session => ({
 });
 
 /** A successful card payment. */
-export const paymentIntent = (created: number): Stripe.PaymentIntent => ({
-  id: `pi_sample_${created}`,
+export const paymentIntent = ({ created, serial }: Origin): Stripe.PaymentIntent => ({
+  id: `pi_sample_${serial}`,
   object: 'payment_intent',
   customer: CUSTOMER.id,
   status: 'succeeded',
@@ -65,7 +65,7 @@ export const paymentIntent = (created: number): Stripe.PaymentIntent => ({
   amount_received: AMOUNT,
   capture_method: 'automatic',
   confirmation_method: 'automatic',
-  latest_charge: `ch_sample_${created}`,
+  latest_charge: `ch_sample_${serial}`,
   payment_method_types: ['card'],
   ...nulls(
     'allowed_payment_method_types application application_fee_amount automatic_payment_methods canceled_at',
@@ -77,8 +77,8 @@ export const paymentIntent = (created: number): Stripe.PaymentIntent => ({
 });
 
 /** The charge of that payment. */
-export const charge = (created: number): Stripe.Charge => ({
-  id: `ch_sample_${created}`,
+export const charge = ({ created, serial }: Origin): Stripe.Charge => ({
+  id: `ch_sample_${serial}`,
   object: 'charge',
   customer: CUSTOMER.id,
   status: 'succeeded',
@@ -93,7 +93,7 @@ export const charge = (created: number): Stripe.Charge => ({
   captured: true,
   disputed: false,
   paid: true,
-  payment_intent: `pi_sample_${created}`,
+  payment_intent: `pi_sample_${serial}`,
   refunded: false,
   ...nulls(
     'application application_fee application_fee_amount balance_transaction calculated_statement_descriptor',

@@ -32,7 +32,7 @@ describe('a sample event for oncehook send', () => {
       write: false,
     });
     const module: { exports: { samplesOf?: typeof samplesOf } } = { exports: {} };
-    runInThisContext(`(module) => {${outputFiles[0]?.text}}`)(module);
+    runInThisContext(`(module, require) => {${outputFiles[0]?.text}}`)(module, process.getBuiltinModule);
 
     expect(Object.keys((await module.exports.samplesOf?.(stripe()))?.types ?? {})).toContain('invoice.paid');
     expect((await module.exports.samplesOf?.({ ...stripe(), name: 'tide-gauge' }))?.types).toEqual({});
