@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { LOG_FIELDS, METRICS, TOTALS_ONLY } from '../lambda/contract.ts';
 import { renderApiPages } from '../packages/reference/api-pages.ts';
-import { listCommands } from './list-commands.ts';
 import { PUBLIC_MODULES } from './package-manifest.ts';
+import { renderCli } from './render-cli.ts';
 import { renderSettings } from './render-settings.ts';
 import { renderTags } from './render-tags.ts';
 
@@ -19,20 +19,6 @@ export async function renderReference(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/settings.md', renderSettings()],
     ['docs/reference/tags.md', renderTags()],
   ]);
-}
-
-function renderCli(): string {
-  const sections = listCommands().map(({ name, command }) => {
-    const help: string[] = [];
-    command.configureOutput({
-      writeOut: (text) => help.push(text),
-      getOutHelpWidth: () => 100,
-      getOutHasColors: () => false,
-    });
-    command.outputHelp();
-    return `## ${name}\n\n\`\`\`text\n${help.join('').trim()}\n\`\`\`\n`;
-  });
-  return ['# CLI reference\n', ...sections].join('\n');
 }
 
 function renderMetrics(): string {

@@ -9,59 +9,12 @@ import { credit } from '../../support/protocol.ts';
 import { anOperatorOfADeployment } from './a-deployment.ts';
 import { anOperator, aResponse } from './an-operator.ts';
 
-/*
- * The help and output of the operator commands. Users and their scripts depend on this text, so review every change.
- */
+/* The output of the operator commands. Users and their scripts depend on this text, so review every change. */
 
 const golden = (name: string) => `../../golden/cli/${name}.txt`;
 
 const output = ({ printed, noted }: { printed: readonly string[]; noted: readonly string[] }, code: number): string =>
   [...printed, '--- standard error', ...noted, `exit code ${code}`, ''].join('\n');
-
-describe('help text', () => {
-  it.each([
-    'inbox',
-    'inbox show',
-    'inbox list',
-    'inbox clear',
-    'sequence',
-    'sequence show',
-    'sequence reset',
-    'outbox',
-    'outbox pending',
-    'outbox redrive',
-    'dlq',
-    'dlq list',
-    'dlq show',
-    'dlq redrive',
-    'dlq discard',
-    'stats',
-    'doctor',
-    'reconcile',
-    'console',
-    'events list',
-    'events show',
-    'events export',
-    'events backfill',
-    'events retry',
-    'events park',
-    'pause',
-    'resume',
-    'events repair',
-    'events replay',
-    'events erase',
-    'postgres schema',
-  ])('matches the golden file for %s', async (verb) => {
-    const operator = anOperator();
-
-    const code = await operator.run(...verb.split(' '), '--help');
-
-    expect(operator.noted).toEqual([]);
-    await expect(`${operator.printed.join('\n')}\nexit code ${code}\n`).toMatchFileSnapshot(
-      golden(`help-${verb.replace(' ', '-')}`),
-    );
-  });
-});
 
 /**
  * A deployment with a processed, a failed and a parked event, three kinds of DLQ message, and a stuck outbox message.

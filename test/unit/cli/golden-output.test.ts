@@ -54,18 +54,10 @@ describe('CLI output', () => {
     await expect(steady(sent)).toMatchFileSnapshot(golden('send-json'));
   });
 
-  it.each([
-    ['help', ['--help']],
-    ['help-init', ['init', '--help']],
-    ['help-start', ['start', '--help']],
-    ['help-package', ['package', '--help']],
-    ['help-send', ['send', '--help']],
-    ['help-secret', ['secret', '--help']],
-    ['help-secret-drop', ['secret', 'drop', '--help']],
-  ])('matches the golden file %s', async (name, args) => {
-    const help = await run(...args);
+  it('prints the help on standard output, and exits with code 0', async () => {
+    const help = await run('--help');
 
-    await expect(steady(help)).toMatchFileSnapshot(golden(name));
+    expect(help).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Usage: oncehook /), stderr: '' });
   });
 
   it.each([

@@ -1,6 +1,9 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listCommands } from '../../../scripts/list-commands.ts';
-import { anchorOf, anchorsOf, blocksOf, codeOf, pages, readmes } from './pages.ts';
+import { renderCli } from '../../../scripts/render-cli.ts';
+import { anchorOf, anchorsOf, blocksOf, codeOf, pages, readmes, root } from './pages.ts';
 
 const commands = new Map(listCommands().map(({ name, command }) => [name, command]));
 
@@ -77,4 +80,8 @@ describe('the check of documented commands', () => {
     expect(commandsOf('docs/operations/troubleshooting.md').length).toBeGreaterThan(5);
     expect(commandsOf('README.md').length).toBeGreaterThan(2);
   });
+});
+
+it("has every command's current help in the CLI reference, which `npm run docs:api` generates", () => {
+  expect(renderCli()).toBe(readFileSync(join(root, 'docs/reference/cli.md'), 'utf8'));
 });
