@@ -269,10 +269,12 @@ export interface ParkedMessages {
   readonly isTruncated: boolean;
 }
 
+/** What happened to one of the requested events. */
 export interface ActionResult {
   readonly key: string;
   readonly ok: boolean;
   readonly message: string;
+  /** A consequence of a successful action that the operator must check. */
   readonly warning?: string | undefined;
 }
 

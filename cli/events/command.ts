@@ -4,11 +4,18 @@ import { MESSAGE_STATUSES } from '../records/messages.ts';
 import { withAuditOptions } from '../toolkit/audit-options.ts';
 import type { Context, ExitCode } from '../toolkit/context.ts';
 import { tenantOption, wholeNumber, withTargetOptions } from '../toolkit/options.ts';
-import { addCorrectionCommands } from './correction-commands.ts';
-import { statusOption, withApplicationOptions, withFilterOptions } from './filter-options.ts';
-import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
-import { addWaitingCommands } from './waiting-commands.ts';
-import { type BackfillOptions, backfill, type EraseOptions, erase } from './write-commands.ts';
+import { type BackfillOptions, backfill, type EraseOptions, erase } from './erase/command.ts';
+import {
+  type ExportOptions,
+  exportEvent,
+  type ListOptions,
+  list,
+  type ShowOptions,
+  show,
+} from './read/read-commands.ts';
+import { addCorrectionCommands } from './replay/command.ts';
+import { statusOption, withApplicationOptions, withFilterOptions } from './shared/filter-options.ts';
+import { addWaitingCommands } from './waiting/command.ts';
 
 const MAX_LIMIT = 100_000_000;
 

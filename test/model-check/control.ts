@@ -4,7 +4,7 @@
  * constant.
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
-import { createPark, createRetry, type WaitingAction } from '../../cli/events/control-waiting.ts';
+import { createPark, createRetry, type WaitingAction } from '../../cli/events/waiting/control-waiting.ts';
 import type { HistoryServices } from '../../cli/records/event-services.ts';
 import { createPace } from '../../cli/toolkit/pace.ts';
 import { createDeadLetters } from '../../lambda/adapters/sqs/events-queue.ts';

@@ -4,11 +4,11 @@
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
 import { createOperatorSequences } from '../../cli/aws/operator-sequences.ts';
-import { createQueueRepair } from '../../cli/events/repair.ts';
-import { replaySelected } from '../../cli/events/replay.ts';
-import { selectRepairable } from '../../cli/events/select-repairable.ts';
-import { isSettled } from '../../cli/events/select-repaired.ts';
-import { selectReplayable } from '../../cli/events/select-replayable.ts';
+import { createQueueRepair } from '../../cli/events/repair/repair.ts';
+import { selectRepairable } from '../../cli/events/repair/select-repairable.ts';
+import { isSettled } from '../../cli/events/repair/select-repaired.ts';
+import { replaySelected } from '../../cli/events/replay/replay.ts';
+import { selectReplayable } from '../../cli/events/replay/select-replayable.ts';
 import type { HistoryServices } from '../../cli/records/event-services.ts';
 import { newRecord } from '../../lambda/core/history/history-record.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';

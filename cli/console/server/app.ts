@@ -22,7 +22,6 @@ import {
 } from '../../base/views.ts';
 import { countHeld, sampleHeld } from '../../dlq/held-in-inbox.ts';
 import { countParked, listParkedMessages } from '../../dlq/parked-messages.ts';
-import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
 import { readEffects } from '../../records/effects.ts';
 import { openEventServices } from '../../records/event-services.ts';
 import { EVENT_STATUSES } from '../../records/event-summary.ts';
@@ -38,6 +37,7 @@ import { guard } from './guard.ts';
 import { DISCARD, EVENT, MESSAGE_QUEUE, parse, parseBody, REDRIVE, SAMPLE, SEARCH, TRAFFIC } from './input.ts';
 import { loadAssets } from './load-assets.ts';
 import { ICON, PAGE } from './page.ts';
+import { discardEvents, redriveEvents } from './resolve-parked.ts';
 
 /** The features that only the local emulator has. */
 export interface Emulator {

@@ -14,9 +14,9 @@ import {
   type MessageCommand,
   requireMessageControl,
   skipOfMessage,
-} from '../../events/control-messages.ts';
-import { createPark, createRetry, openControl, type WaitingAction } from '../../events/control-waiting.ts';
-import { obstacleOf, selectWaiting } from '../../events/select-waiting.ts';
+} from '../../events/waiting/control-messages.ts';
+import { createPark, createRetry, openControl, type WaitingAction } from '../../events/waiting/control-waiting.ts';
+import { obstacleOf, selectWaiting } from '../../events/waiting/select-waiting.ts';
 import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../pause/pause.ts';
 import { type EventServices, openEventServices } from '../../records/event-services.ts';
 import { splitKey, summaryOf } from '../../records/event-summary.ts';

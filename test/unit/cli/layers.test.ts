@@ -20,7 +20,13 @@ const LAYERS = [
 ];
 
 const ALL = LAYERS.flat();
-const FOLDERS = [...ALL.filter((name) => !name.endsWith('.ts')), 'doctor/deep', 'console/server', 'console/web/views'];
+const FOLDERS = [
+  ...ALL.filter((name) => !name.endsWith('.ts')),
+  'doctor/deep',
+  'events/erase',
+  'console/server',
+  'console/web/views',
+];
 
 const layerOf = (path: string): number => LAYERS.findIndex((names) => names.includes(topOf(path)));
 const topOf = (path: string): string => path.replace(/\/.*/, '');

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { discardEvents } from '../../../cli/events/resolve-parked.ts';
+import { discardEvents } from '../../../cli/console/server/resolve-parked.ts';
 import { defineSources, forward, hmac, hours, type OrderRule } from '../../../lambda/oncehook.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { startRoute } from '../../support/route-server.ts';

@@ -1,0 +1,104 @@
+import type { ActionResult } from '../../base/views.ts';
+import { discardDeadLetters, requireNotApplied } from '../../dlq/discard.ts';
+import { RUNNING, warningOf } from '../../dlq/explain-discard.ts';
+import { findHeldSequences } from '../../dlq/held-sequences.ts';
+import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../../dlq/hold-messages.ts';
+import { withUnqueued } from '../../dlq/open-dlq.ts';
+import type { DlqName } from '../../dlq/read-dead-letter.ts';
+import { createRecordDiscard } from '../../dlq/record-discard.ts';
+import { type RedriveOverrides, redriveDeadLetters } from '../../dlq/redrive.ts';
+import { describeOutcome } from '../../dlq/redrive-outcome.ts';
+import type { EventServices } from '../../records/event-services.ts';
+import { type AuditInfo, requireAuditInfo } from '../../toolkit/confirm.ts';
+import { visibleWindow } from '../../toolkit/deployed-window.ts';
+
+const NOT_FOUND = 'not in the dead-letter queue: already resolved, expired, or being read by another operator';
+
+const interruption = new AbortController().signal;
+
+/** Selects a dead-letter queue. @default events */
+interface InQueue {
+  readonly queue?: DlqName | undefined;
+}
+
+/** Redrives parked events or messages by key, as `oncehook dlq redrive` does. */
+export async function redriveEvents(
+  services: EventServices,
+  keys: readonly string[],
+  { queue: name = 'events', ...overrides }: RedriveOverrides & InQueue = {},
+): Promise<readonly ActionResult[]> {
+  const queue = await services.deployment.queue(name);
+  const window = name === 'events' ? await visibleWindow(services.deployment, { note: () => {} }, '') : undefined;
+  return resolve(services, name, keys, (held, report) =>
+    redriveDeadLetters(
+      {
+        ...services,
+        queue,
+        window,
+        interruption,
+        onOutcome({ identity }, outcome) {
+          if (outcome.kind !== 'again')
+            report({ key: identity, ok: outcome.kind === 'redriven', message: describeOutcome(outcome) });
+        },
+      },
+      held,
+      { ...overrides, queue: name, keys: new Set(keys) },
+    ),
+  );
+}
+
+/** Discards parked events or messages, as `oncehook dlq discard` does. @throws UserError if one may have been applied. */
+export async function discardEvents(
+  services: EventServices,
+  keys: readonly string[],
+  {
+    by,
+    reason,
+    possiblyApplied,
+    queue = 'events',
+  }: AuditInfo & InQueue & { readonly possiblyApplied?: boolean | undefined },
+): Promise<readonly ActionResult[]> {
+  requireAuditInfo({ by, reason });
+  let warnings: ReadonlyMap<string, string> = new Map();
+  return resolve(services, queue, keys, (held, report) =>
+    discardDeadLetters(
+      {
+        clock: services.clock,
+        interruption,
+        async confirm(deadLetters) {
+          if (possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
+          warnings = await findHeldSequences(services, deadLetters);
+        },
+        record: createRecordDiscard(services, { by, reason }),
+        onResult(deadLetter, result) {
+          const key = deadLetter.identity;
+          const warning = [warningOf(deadLetter, result) ?? [], warnings.get(key) ?? []].flat().join(' ') || undefined;
+          report(
+            result?.kind === 'running'
+              ? { key, ok: false, message: RUNNING }
+              : { key, ok: true, message: 'discarded', warning },
+          );
+        },
+      },
+      held,
+      { queue, keys: new Set(keys) },
+    ),
+  );
+}
+
+async function resolve(
+  services: EventServices,
+  queue: DlqName,
+  keys: readonly string[],
+  act: (held: HeldMessages, report: (result: ActionResult) => void) => Promise<unknown>,
+): Promise<readonly ActionResult[]> {
+  const results = new Map<string, ActionResult>();
+  const dlq = await services.deployment.queue(`${queue}Dlq`);
+  const options = { hide: READ_VISIBILITY_TIMEOUT, interruption, onHidden: () => {} };
+  const message = await holdMessages(dlq, options, async (held) => {
+    const all = withUnqueued(queue, held, services, { interruption, access: 'write' });
+    await act(all, (result) => results.set(result.key, result));
+    return all.missed() !== undefined ? `not found. ${all.missed()}` : NOT_FOUND;
+  });
+  return keys.map((key) => results.get(key) ?? { key, ok: false, message });
+}

@@ -1,0 +1,101 @@
+/**
+ * Backfill queues events that were ignored because they had no handler.
+ *
+ * Backfill writes nothing itself: an event stops being `ignored` when the worker claims it. A backfill can therefore be
+ * interrupted, rerun and run concurrently, and the inbox deduplicates its messages against each other and against
+ * provider retries. This is safe only within the dedup window, where a missing inbox row proves that the event was
+ * never applied, so older events are never queued.
+ */
+import type { Sources } from '../../../lambda/authoring/source.ts';
+import { withTenants } from '../../../lambda/authoring/tenant-sources.ts';
+import type { HistoryRecord } from '../../../lambda/core/history/history-record.ts';
+import { type DedupWindow, mayBeForgotten } from '../../../lambda/core/inbox/dedup-window.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import type { EpochMs } from '../../../lambda/core/time.ts';
+import { BACKFILL_ATTRIBUTE } from '../../../lambda/history/backfill-attribute.ts';
+import { ruleFor } from '../../../lambda/receive/rule-for.ts';
+import { sourceFlags } from '../../base/source-filter.ts';
+import { suggest } from '../../base/suggest.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, statusOf } from '../../records/event-summary.ts';
+import { type EventFilter, searchHistory } from '../../records/search-history.ts';
+import { deployedSources } from '../../toolkit/deployed-sources.ts';
+import type { Candidate, Skip } from '../shared/bulk.ts';
+
+type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
+
+const describeSkips = ({ tenant }: EventFilter): Readonly<Record<BackfillVerdict, Skip | undefined>> => ({
+  eligible: undefined,
+  'no-handler': { why: 'the deployment has no handler for the event type', isExpected: true },
+  'no-payload': { why: 'no payload is stored', isExpected: true },
+  'too-old': {
+    why: `older than the dedup window. Decide for each one with \`${suggest(`events replay${sourceFlags({ tenant })} --reason TEXT`, 'ID')}\`, which repeats its writes if it was ever applied`,
+  },
+});
+
+/** The type prefix of the test events that `oncehook doctor` sends. They must not reach a wildcard handler. */
+const PROBE_PREFIX = 'oncehook.doctor';
+
+/**
+ * Lists ignored events, oldest first, with whether each can be backfilled.
+ *
+ * @param window The deployed dedup window, in case it has been shortened since an event was received.
+ */
+export async function* planBackfill(
+  services: HistoryServices,
+  filter: EventFilter,
+  window: DedupWindow,
+): AsyncIterable<Candidate<RecordedEvent>> {
+  const sources = await deployedSources(services.deployment);
+  const skips = describeSkips(filter);
+  for await (const { events } of searchHistory(services, { ...filter, status: 'ignored', oldestFirst: true })) {
+    for (const event of events) {
+      const { record } = event;
+      if (record.types[0].startsWith(PROBE_PREFIX)) continue;
+      yield { event, skip: skips[verdictOf(record, sources, window, services.clock.now())] };
+    }
+  }
+}
+
+function verdictOf(
+  record: HistoryRecord,
+  sources: Sources | undefined,
+  window: DedupWindow,
+  now: EpochMs,
+): BackfillVerdict {
+  if (!mayHaveHandler(record, sources)) return 'no-handler';
+  if (record.bodyHash === undefined) return 'no-payload';
+  const isTooOld = now >= (record.backfillUntil ?? Number.POSITIVE_INFINITY) || mayBeForgotten(record, now, window);
+  return isTooOld ? 'too-old' : 'eligible';
+}
+
+function mayHaveHandler(record: HistoryRecord, sources: Sources | undefined): boolean {
+  if (sources === undefined) return true;
+  const source = withTenants(sources).get(splitKey(record.key).source);
+  return source !== undefined && ruleFor(source, record) !== undefined;
+}
+
+/** The ignored events that a backfill may have queued. It leaves no record, but it skips events without a handler. */
+export async function findPossiblyBackfilled(
+  { deployment }: HistoryServices,
+  events: readonly KnownEvent[],
+): Promise<readonly KnownEvent[]> {
+  const ignored = events.filter((event) => statusOf(event) === 'ignored');
+  const sources = ignored.length === 0 ? undefined : await deployedSources(deployment);
+  return ignored.filter(({ record }) => record !== undefined && mayHaveHandler(record, sources));
+}
+
+/** Queues an eligible event with its original receipt time. @returns `false` if its payload is gone by now. */
+export async function backfillEvent({ history, deployment }: HistoryServices, record: HistoryRecord): Promise<boolean> {
+  const stored = await history.load(record);
+  if (stored === undefined) return false;
+  const queue = await deployment.queue('events');
+  const body = await history.toMessage(stored);
+  await queue.send({
+    body,
+    attributes: { [BACKFILL_ATTRIBUTE]: 'true' },
+    fifo: undefined,
+    tenant: withoutTenant(stored.source),
+  });
+  return true;
+}

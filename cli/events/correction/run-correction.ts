@@ -1,0 +1,61 @@
+/** What `events repair` and `events replay` with filters share: opening a selection, and acting on it. */
+import type { Sources } from '../../../lambda/authoring/source.ts';
+import { originalSource } from '../../../lambda/core/repair.ts';
+import { suggest } from '../../base/suggest.ts';
+import { isStopped } from '../../pause/pause.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import type { RecordedEvent } from '../../records/event-summary.ts';
+import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
+import { deployedSources } from '../../toolkit/deployed-sources.ts';
+import { openHistory } from '../erase/command.ts';
+import { type BulkOptions, type BulkPlan, previewAndRun } from '../shared/bulk.ts';
+import { type FilterOptions, filterOf } from '../shared/filter-options.ts';
+import { type WatchedFilter, watchFilter } from '../shared/watch-filter.ts';
+import { explainSelection, type SelectionKind } from './explain-selection.ts';
+import { requirePastPeriod } from './select-applied.ts';
+
+export interface CorrectionOptions extends FilterOptions, BulkOptions {
+  readonly rate: number;
+}
+
+interface Opened extends WatchedFilter {
+  readonly services: HistoryServices;
+  /** The sources that the command covers, unless it has a `--source`. */
+  readonly sources: Sources | undefined;
+}
+
+export async function openCorrection(options: CorrectionOptions, context: Context): Promise<Opened> {
+  requirePastPeriod(options, context.clock.now());
+  const services = await openHistory(options, context);
+  const filter = await filterOf(options, services, context.terminal);
+  // Every repair was queued after its event arrived, so with the repair's own time, `--from` would leave out nothing.
+  const watched = watchFilter(services, { ...filter, isByReceipt: true });
+  return { ...watched, services, sources: await deployedSources(services.deployment) };
+}
+
+export async function runCorrection<Event extends RecordedEvent>(
+  plan: Pick<BulkPlan<Event>, 'selection' | 'act' | 'warning' | 'consequences' | 'ifInterrupted'> & SelectionKind,
+  { services, sources, ...watched }: Opened,
+  options: CorrectionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal } = context;
+  const { source, tenant } = watched.filter;
+  const unrecorded = [...(sources?.values() ?? [])].filter(
+    ({ name, history, findTenant }) =>
+      history === false &&
+      plan.isNamed !== true &&
+      name === originalSource(source ?? name) &&
+      (tenant === undefined || findTenant !== undefined),
+  );
+  for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
+  if (isStopped(await (await services.deployment.worker()).state()))
+    terminal.note(`The worker is paused, so the events will run after: ${suggest('resume')}`);
+  const missed = {
+    why: 'Changed after the preview, for example by another run, and not queued by this one',
+    isExpected: true,
+  } as const;
+  const explanation = explainSelection(plan, services, watched, terminal);
+  const code = await previewAndRun({ ...plan, kind: 'queued', explanation, missed }, options, context);
+  return unrecorded.length === 0 ? code : EXIT.unexpected;
+}

@@ -1,0 +1,142 @@
+/** Tells an operator what is still unfinished, so that stopping or erasing a customer does not look complete. */
+import { eventOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
+import { originalSource } from '../../../lambda/core/repair.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { Terminal } from '../../base/ports.ts';
+import { plural, printable, shellWord } from '../../base/printable.ts';
+import { type SourceFilter, sourceFlags } from '../../base/source-filter.ts';
+import { suggest } from '../../base/suggest.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from '../../records/event-summary.ts';
+import { countOf, nameOf } from '../../records/report.ts';
+import { type EventFilter, searchHistory } from '../../records/search-history.ts';
+import { findMessagesOf, type UnfinishedMessage } from '../../records/unfinished-messages.ts';
+import { preview } from '../../toolkit/bulk.ts';
+import { findPossiblyBackfilled } from '../backfill/backfill.ts';
+import { readForNote } from '../waiting/select-messages.ts';
+import { wholeTenantOf } from './select-erasable.ts';
+
+/** An event in these statuses has not failed, so it cannot be parked. */
+const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
+const UNFINISHED: readonly EventStatus[] = [...UNPARKABLE, 'failed', 'parked'];
+
+const pronoun = ({ length }: readonly unknown[]): string => (length === 1 ? 'it' : 'them');
+
+/** Counts the events of a tag or tenant that `events park` cannot stop. For other filters, that would read every event. */
+export async function noteUnparkable(
+  services: HistoryServices,
+  filter: EventFilter,
+  terminal: Terminal,
+): Promise<void> {
+  if ((filter.tag ?? filter.tenant) === undefined) return;
+  let count = 0;
+  for await (const { events } of searchHistory(services, filter))
+    count += events.filter((event) => UNPARKABLE.includes(statusOf(event))).length;
+  if (count > 0)
+    terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
+}
+
+/**
+ * Names the unfinished events and messages of an erasure, and returns the messages. It shows no error, which could quote erased data.
+ *
+ * @param isConfirmed Whether the erasure follows without a question. Its tag then selects nothing by the time that the note is read.
+ */
+export async function noteUnfinished(
+  services: HistoryServices,
+  events: readonly KnownEvent[],
+  filter: EventFilter,
+  isConfirmed: boolean,
+  terminal: Terminal,
+): Promise<readonly UnfinishedMessage[]> {
+  const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
+  const whole = wholeTenantOf(filter);
+  const byTag =
+    filter.tag === undefined || isConfirmed ? undefined : `${sourceFlags(filter)} --tag ${shellWord(filter.tag)}`;
+  const selection = whole === undefined ? byTag : sourceFlags(whole);
+  const discardOf = (command: string, byId = '--id ID'): string =>
+    suggest(`${command}${selection ?? ` ${byId}`} --reason TEXT`);
+  function noteCommands(items: readonly unknown[], park: string, discard: string): void {
+    const stop = selection === undefined ? suggest(park, 'SOURCE', 'ID') : suggest(`${park}${selection}`);
+    terminal.note(printable(`First, stop ${pronoun(items)} with: ${stop}`));
+    terminal.note(printable(`Then delete ${pronoun(items)} with: ${discardOf(discard)}`));
+  }
+
+  const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
+  if (unapplied.length > 0) {
+    terminal.note(
+      `Not applied yet: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
+    );
+    preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
+    const discard = 'dlq discard --stop-replays';
+    if (isConfirmed) {
+      const command = discardOf(discard, idsFlag(unapplied.map(({ key }) => key)));
+      terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${command}`));
+    } else noteCommands(unapplied, 'events park', discard);
+  }
+  const backfilled = (await findPossiblyBackfilled(services, events)).map(summaryOf);
+  if (backfilled.length > 0) {
+    terminal.note(
+      `Possibly queued by a backfill: ${countOf(backfilled.length)}. If you have run one, let it finish first, because erasing does not stop it.`,
+    );
+    preview(terminal, backfilled, (event) => line(event.status, nameOf(event)));
+  }
+  const cleared = events.map(summaryOf).filter(({ status }) => status === 'cleared');
+  if (cleared.length > 0) {
+    terminal.note(`Cleared: ${countOf(cleared.length)}. A cleared event is applied if it is delivered again.`);
+    preview(terminal, cleared, (event) => line(event.status, nameOf(event)));
+  }
+
+  const messages = await readForNote(services, () => findMessagesOf(services, events, whole), terminal);
+  if (messages.length === 0) return [];
+  terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
+  preview(terminal, messages, ({ status, id, topic }) => line(status, `${shellWord(id)} (${topic})`));
+  noteCommands(messages, 'events park --messages', 'dlq discard --queue outbox');
+  return messages;
+}
+
+/** Ends an erasure by tag that left the inbox rows as they were. From now on, only their IDs select the events. */
+export function noteInboxLeft(events: readonly KnownEvent[], reason: string, terminal: Terminal): void {
+  terminal.note('The inbox rows keep their results, steps and last errors. To erase those too, run:');
+  const named = events.map(summaryOf).map(({ source, eventId }) => ({ source: originalSource(source), eventId }));
+  for (const command of forEachSource(`events erase --inbox --reason ${shellWord(reason)}`, named))
+    terminal.note(printable(`  ${command}`));
+}
+
+/** Ends an erasure that has left messages unfinished. The tags are gone, so its commands name the tenant or the IDs. */
+export function noteStillUnfinished(
+  messages: readonly UnfinishedMessage[],
+  { reason, inbox }: { readonly reason: string; readonly inbox?: true },
+  whole: SourceFilter | undefined,
+  terminal: Terminal,
+): void {
+  if (messages.length === 0) return;
+  terminal.note(
+    `Warning: erasing did not stop or delete ${plural(messages.length, 'outbox message')}${whole === undefined ? ', and --tag no longer selects the events' : ''}. Run these commands in order:`,
+  );
+  const why = `--reason ${shellWord(reason)}`;
+  if (whole !== undefined) {
+    const commands = [
+      'events park --messages',
+      'dlq discard --queue outbox',
+      ...(inbox === true ? ['events erase --inbox'] : []),
+    ];
+    for (const command of commands) terminal.note(printable(`  ${suggest(`${command}${sourceFlags(whole)} ${why}`)}`));
+    return;
+  }
+  const keys = new Set(messages.map(({ id }) => eventOfMessage(id)).filter((key) => key !== ''));
+  const events = [...keys].map(splitKey);
+  const commands = [
+    ...forEachSource(`events park --messages ${why}`, events),
+    suggest(`dlq discard --queue outbox ${idsFlag(messages.map(({ id }) => id))} ${why}`),
+    ...(inbox === true ? forEachSource(`events erase --inbox ${why}`, events) : []),
+  ];
+  for (const command of commands) terminal.note(printable(`  ${command}`));
+}
+
+const idsFlag = (ids: readonly string[]): string => `--ids ${ids.map(shellWord).join(' ')}`;
+
+/** One command for each source, with the IDs of its events. */
+const forEachSource = (command: string, events: readonly ReturnType<typeof splitKey>[]): readonly string[] =>
+  [...groupBy(events, ({ source }) => source)].map(([source, ofSource]) =>
+    suggest(command, source, ...new Set(ofSource.map(({ eventId }) => eventId))),
+  );

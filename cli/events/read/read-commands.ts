@@ -1,0 +1,156 @@
+import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
+import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { originalSource } from '../../../lambda/core/repair.ts';
+import { toIso } from '../../../lambda/core/time.ts';
+import { oneLine } from '../../../lambda/core/user-error.ts';
+import { encodeFixture } from '../../../lambda/history/fixture.ts';
+import { isExpectedError } from '../../base/expected-error.ts';
+import { printable, shellWord } from '../../base/printable.ts';
+import { listParkedMessages, noteOtherQueues } from '../../dlq/parked-messages.ts';
+import { effectsAsLines, readEffects } from '../../records/effects.ts';
+import { type EventName, requireNamedEvent } from '../../records/event-arguments.ts';
+import { HISTORY_IS_OFF, openEventServices, requireHistory } from '../../records/event-services.ts';
+import { detailOf } from '../../records/event-summary.ts';
+import { type InspectedEvent, inspectEvent } from '../../records/inspect-event.ts';
+import { listEvents } from '../../records/list-events.ts';
+import { withParkedWebhooks } from '../../records/parked-webhooks.ts';
+import {
+  asJsonLine,
+  countOf,
+  detailAsLines,
+  eventAsJson,
+  eventsHeader,
+  summaryAsLine,
+  withTenantField,
+} from '../../records/report.ts';
+import { payloadOf, readResponseBodies, requireStored } from '../../records/show-event.ts';
+import { newestFirst } from '../../records/shown-time.ts';
+import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
+import { openTarget, type TargetOptions } from '../../toolkit/options.ts';
+import { writeBody } from '../../toolkit/write-body.ts';
+import { type FilterOptions, filterOf } from '../shared/filter-options.ts';
+import { watchFilter } from '../shared/watch-filter.ts';
+import { noteFailingMessages } from '../waiting/select-messages.ts';
+
+export interface ListOptions extends FilterOptions {
+  readonly limit: number;
+}
+
+export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
+  const given = await filterOf(options, services, terminal);
+  const { filter, explainNoMatch } = watchFilter(services, given);
+  let listed = 0;
+  let hasRepairs = false;
+  let cursor: string | undefined;
+  do {
+    const page = await listEvents(services, { ...filter, cursor, limit: options.limit - listed });
+    // The first repair can be on a later page, which then needs a new header.
+    const hasFirstRepair: boolean = !hasRepairs && page.events.some(({ queuedAt }) => queuedAt !== undefined);
+    hasRepairs ||= hasFirstRepair;
+    const needsHeader = hasFirstRepair || (listed === 0 && page.events.length > 0);
+    if (needsHeader && options.json !== true) terminal.print(eventsHeader(hasRepairs));
+    const lines =
+      options.json === true
+        ? page.events.map(eventAsJson).map(asJsonLine)
+        : newestFirst(page.events).map(summaryAsLine);
+    for (const line of lines) terminal.print(line);
+    listed += page.events.length;
+    cursor = page.cursor;
+  } while (cursor !== undefined && listed < options.limit);
+  if (listed === 0) await explainNoMatch(terminal);
+  const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
+  terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
+  if (filter.status === 'failed' && listed === 0) await noteFailingMessages(services, given, terminal);
+  if (filter.status === 'parked') await noteOtherQueues(services, 'events', terminal);
+  return EXIT.done;
+}
+
+export interface ShowOptions extends TargetOptions {
+  readonly tenant?: string;
+  readonly body?: true;
+  readonly responses?: true;
+  readonly effects?: true;
+}
+
+export async function show(name: EventName, options: ShowOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = await openEventServices(await openTarget(options, context), clock);
+  const event = await requireNamedEvent(services, name);
+  if (options.body === true) {
+    const { bytes, itemIndex } = await payloadOf(await requireStored(services, event));
+    if (typeof itemIndex === 'number') terminal.note(`The event is entry ${itemIndex} of this batch, counting from 0.`);
+    await writeBody(terminal, bytes);
+    return EXIT.done;
+  }
+  let detail: InspectedEvent = detailOf(event);
+  try {
+    detail = await inspectEvent(services, event);
+    if (services.deployment.hasDeliveries && detail.messages !== undefined)
+      detail = {
+        ...detail,
+        messages: withParkedWebhooks(detail.messages, await listParkedMessages(services, 'deliveries')),
+      };
+  } catch (error) {
+    // The event itself needs fewer permissions, and is still shown.
+    if (!isExpectedError(error)) throw error;
+    terminal.note(`note: The event's messages and repairs were not checked: ${oneLine(error)}`);
+  }
+  const responseBodies = options.responses === true ? await readResponseBodies(services, event) : undefined;
+  const effects = options.effects === true ? await readEffects(services, event) : undefined;
+  const lines =
+    options.json === true
+      ? [asJsonLine({ ...eventAsJson(detail), responseBodies, effects })]
+      : [...detailAsLines(detail, responseBodies), ...(effects === undefined ? [] : effectsAsLines(detail, effects))];
+  for (const line of lines) terminal.print(line);
+  if (services.history === undefined) terminal.note(HISTORY_IS_OFF);
+  return EXIT.done;
+}
+
+export interface ExportOptions extends TargetOptions {
+  readonly tenant?: string;
+  readonly output?: string;
+}
+
+export async function exportEvent(name: EventName, options: ExportOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
+  const stored = await requireStored(services, await requireNamedEvent(services, name));
+  const { eventId, types, receivedAt } = stored;
+  // A repair has no webhook URL, so it is exported as the event that it corrects.
+  const source = originalSource(stored.source);
+  const { bytes, received, headers, itemIndex: position } = await payloadOf(stored);
+  const content = received === undefined ? { body: bytes } : { body: received, decoded: Buffer.from(bytes).toString() };
+  const itemIndex = position === 'all' ? undefined : position;
+  const fixture = Buffer.from(
+    encodeFixture({ source, eventId, type: types[0], receivedAt: toIso(receivedAt), headers, itemIndex, ...content }),
+  );
+  const { output: file = fileNameOf(source, eventId) } = options;
+  if (file === '-') {
+    await writeBody(terminal, fixture);
+    return EXIT.done;
+  }
+  await context.writeNewFile(file, fixture);
+  const result = withTenantField({ kind: 'exported', source, eventId, file });
+  terminal.print(options.json === true ? asJsonLine(result) : printable(file));
+  // `send` takes the name in a tenant's URL, which can differ from its ID.
+  const target = `${result.source}${result.tenant === undefined ? '' : ' --tenant NAME'}`;
+  terminal.note(
+    received === undefined
+      ? printable(`To send it to the local emulator: npx oncehook send ${target} --file ${shellWord(file)}`)
+      : "To run it locally, pass the file's contents to testReceiver's send().",
+  );
+  terminal.note('The file contains the real payload. Remove personal data before you commit it.');
+  return EXIT.done;
+}
+
+/**
+ * Builds a safe file name from an ID, which the sender controls. If the ID had to be changed, a hash keeps the names of
+ * different events distinct.
+ */
+function fileNameOf(source: string, eventId: string): string {
+  const safe = eventId.replaceAll(/[^\w-]/g, '_').slice(0, 100);
+  const prefix = Object.values(splitTenant(source)).join('-');
+  return `${prefix}-${safe}${safe === eventId ? '' : `-${sha256Hex(eventId).slice(0, 8)}`}.json`;
+}

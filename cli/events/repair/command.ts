@@ -1,0 +1,162 @@
+/** Runs `events repair`. */
+
+import type { Sources } from '../../../lambda/authoring/source.ts';
+import { forTenant, tenantOfKey, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { isRepairSource, originalSource, repairNameOf } from '../../../lambda/core/repair.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { hasTenants } from '../../base/known-source.ts';
+import { printable } from '../../base/printable.ts';
+import { splitSourceFilter } from '../../base/source-filter.ts';
+import { suggest } from '../../base/suggest.ts';
+import { eventNameOf, requireNamedEvent } from '../../records/event-arguments.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type RecordedEvent, summaryOf } from '../../records/event-summary.ts';
+import { repairSourcesOf } from '../../records/find-repairs.ts';
+import { countOf, nameOf } from '../../records/report.ts';
+import type { EventFilter } from '../../records/search-history.ts';
+import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
+import { NO_DEFINITIONS } from '../../toolkit/deployed-sources.ts';
+import { type CorrectionOptions, openCorrection, runCorrection } from '../correction/run-correction.ts';
+import { NO_PAYLOAD, requireApplicationFilter } from '../correction/select-applied.ts';
+import { type BulkPlan, selectionOf } from '../shared/bulk.ts';
+import { hasFilter } from '../shared/filter-options.ts';
+import { createQueueRepair, type Repair, type Repairable } from './repair.ts';
+import { selectNamed, selectRepairable } from './select-repairable.ts';
+import { isSettled } from './select-repaired.ts';
+import { canStopRepairs, everyTenant, requireNotStopped, resumeRepair, stopRepair } from './stop-repair.ts';
+
+export interface RepairOptions extends CorrectionOptions {
+  readonly stop?: true;
+  readonly resume?: true;
+}
+
+export async function repair(
+  name: string,
+  ids: readonly string[],
+  options: RepairOptions,
+  context: Context,
+): Promise<ExitCode> {
+  if (options.stop === undefined && options.resume === undefined) return queueRepairs(name, ids, options, context);
+  const { release, appliedAfter, appliedBefore, limit } = options;
+  if (hasFilter(options) || (ids[0] ?? release ?? appliedAfter ?? appliedBefore ?? limit) !== undefined) {
+    if (options.resume === true)
+      throw new UserError('--resume applies to the whole repair, and takes no selection. Nothing was changed.');
+    // An operator in a hurry adds --stop to the previous line.
+    context.terminal.note('--stop applies to the whole repair, and ignores the selection.');
+  }
+  await (options.stop === true ? stopRepair(name, ids, options, context) : resumeRepair(name, options, context));
+  return EXIT.done;
+}
+
+async function queueRepairs(
+  name: string,
+  ids: readonly string[],
+  options: CorrectionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const isNamed = ids.length > 0;
+  const earlier = isRepairSource(options.source ?? '') ? splitSourceFilter(options).source : undefined;
+  if (earlier === undefined && options.source?.startsWith('repair:'))
+    throw new UserError('The source of a repair has the form repair:NAME:SOURCE. Nothing was changed.');
+  if (!isNamed && earlier === undefined) requireApplicationFilter(options);
+  const opened = await openCorrection(options, context);
+  const { services, filter } = opened;
+  const deployed = requireDeployed(name, opened.sources, filter.source && originalSource(filter.source));
+  await requireNotStopped(services, name);
+  if (earlier !== undefined) {
+    await requireEarlierRepair(services, earlier, name);
+    if (!(await isSettled(services, forTenant(earlier, filter.tenant), context.terminal))) return EXIT.unexpected;
+  }
+
+  const named = await findNamed(services, ids, filter);
+  // Named events have at most one tenant, which their source may have given.
+  const tenant = filter.tenant ?? tenantOfKey(named[0]?.record.key ?? '');
+  const selection = isNamed
+    ? async function* () {
+        yield* await selectNamed(services, deployed, named, { ...filter, tenant });
+      }
+    : selectionOf(filter, (each) => selectRepairable(services, deployed, each));
+  const queueRepair = createQueueRepair(services, deployed);
+  const act: typeof queueRepair = async (event) => {
+    await requireNotStopped(services, name);
+    return queueRepair(event);
+  };
+  const howToStop = (await canStopRepairs(services))
+    ? `Queued repairs run even if this command ends. To stop them${everyTenant({ tenant })}, run: ${suggest('events repair --stop', name)}`
+    : 'Queued repairs cannot be stopped, because an earlier release deployed this stack.';
+  const startsAt =
+    earlier === undefined ? undefined : await (await services.deployment.sequences()).repairFirstRunAt(earlier);
+  return runCorrection(
+    {
+      verb: 'Repair',
+      repair: name,
+      isNamed,
+      startsAt,
+      selection,
+      act,
+      warning: NO_ROW,
+      consequences: [howToStop],
+      ifInterrupted: howToStop,
+    },
+    { ...opened, sources: deployed.sources },
+    options,
+    context,
+  );
+}
+
+const NO_ROW: NonNullable<BulkPlan<Repairable>['warning']> = {
+  appliesTo: ({ hasNoRow }) => hasNoRow === true,
+  describe: (count) =>
+    `the repair of ${countOf(count)} will be parked as expired, because the inbox no longer shows whether they were replayed.`,
+};
+
+/** @throws UserError unless the repair is deployed for `only`, or without it for any source. */
+function requireDeployed(name: string, deployed: Sources | undefined, only: string | undefined): Repair {
+  if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
+  const candidates = [...deployed.values()].filter((source) => source.name === (only ?? source.name));
+  const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
+  if (sources.size > 0) return { name, sources };
+  const known = candidates.flatMap((source) =>
+    [...(source.repairs?.keys() ?? [])].map((each) => `${each} (${source.name})`),
+  );
+  const hint =
+    known.length === 0 ? "Add it to the source's `repairs`, and deploy" : `Deployed repairs: ${known.join(', ')}`;
+  throw new UserError(
+    `The repair "${printable(name)}" is not deployed${only === undefined ? '' : ` for ${only}`}. ${hint}.`,
+  );
+}
+
+/** @throws UserError unless `source` belongs to another repair that has been run. */
+async function requireEarlierRepair(services: HistoryServices, source: string, name: string): Promise<void> {
+  if (repairNameOf(source) === name)
+    throw new UserError(
+      'An event gets each repair once, so the correction of a repair needs a new name. Nothing was changed.',
+    );
+  const run = await repairSourcesOf(services);
+  if (!run.includes(source))
+    throw new UserError(`${printable(source)} has never been run. These have been run: ${run.join(', ') || 'none'}.`);
+}
+
+/** Finds each event once. As in other commands, the IDs may follow their source. @throws UserError if one is missing. */
+async function findNamed(
+  services: HistoryServices,
+  words: readonly string[],
+  { source: given, tenant }: EventFilter,
+): Promise<readonly RecordedEvent[]> {
+  const [first = '', ...rest] = words;
+  const plain = hasTenants(services.deployment, withoutTenant(first)) ? withoutTenant(first) : first;
+  const hasSource =
+    rest.length > 0 && (given === undefined ? services.deployment.sourceNames : [given]).includes(plain);
+  const source = hasSource ? first : given;
+  const events = new Map<string, RecordedEvent>();
+  for (const id of hasSource ? rest : words) {
+    const event = await requireNamedEvent(
+      services,
+      source === undefined ? { source, tenant, id } : eventNameOf(source, id, tenant),
+    );
+    if (event.record === undefined)
+      throw new UserError(`${nameOf(summaryOf(event))} cannot be repaired: ${NO_PAYLOAD.why}.`);
+    events.set(event.record.key, event);
+  }
+  return [...events.values()];
+}

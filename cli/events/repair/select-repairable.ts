@@ -1,0 +1,121 @@
+/** Selects the events of `events repair`: by their application, by their IDs, or by an earlier repair. */
+import { withRepairs } from '../../../lambda/authoring/repairs.ts';
+import { forTenant, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { isRepairSource, repairKey, repairSource } from '../../../lambda/core/repair.ts';
+import type { EpochMs } from '../../../lambda/core/time.ts';
+import { ruleFor } from '../../../lambda/receive/rule-for.ts';
+import { sourceFlags } from '../../base/source-filter.ts';
+import { suggest } from '../../base/suggest.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../../records/event-summary.ts';
+import { readRepairs } from '../../records/find-repairs.ts';
+import { type EventFilter, matches } from '../../records/search-history.ts';
+import { isClearedForRerun, isWaitingInQueue } from '../../records/sent-mark.ts';
+import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from '../correction/select-applied.ts';
+import type { Candidate, Skip } from '../shared/bulk.ts';
+import { eventOf, type Repair, type Repairable, repairQueued } from './repair.ts';
+import { judgeRepaired, selectRepaired } from './select-repaired.ts';
+import { suggestRedriveStopped } from './stop-repair.ts';
+
+const OTHER_TYPE = 'the repair has no handler for the event type';
+
+/** Lists the events that match, with the reason for each one that needs no repair or cannot have it. */
+export async function* selectRepairable(
+  services: HistoryServices,
+  repair: Repair,
+  filter: EventFilter,
+): AsyncIterable<Candidate<Repairable>> {
+  const otherType = { why: OTHER_TYPE, isExpected: true, countsAs: 'left out' } as const;
+  for await (const page of (isOfRepair(filter) ? selectRepaired : selectApplied)(services, filter)) {
+    const events = page.filter(
+      (event) =>
+        repair.sources.has(withoutTenant(eventOf(event).source)) &&
+        (event.inbox !== undefined || handles(repair, event)),
+    );
+    for (const { event, skip } of await judge(services, repair, events, filter))
+      yield { event, skip: handles(repair, event) ? skip : otherType };
+  }
+}
+
+/** Like {@link selectRepairable}, for events that the operator has named. None is left out without a failure. */
+export async function selectNamed(
+  services: HistoryServices,
+  repair: Repair,
+  events: readonly RecordedEvent[],
+  filter: EventFilter,
+): Promise<readonly Candidate<Repairable>[]> {
+  function obstacleOf(event: RecordedEvent): Skip | undefined {
+    if (!handles(repair, event)) return { why: OTHER_TYPE };
+    if (event.record.itemIndex === 'all') return { why: 'stored as a whole batch' };
+    const status = statusOf(event);
+    if (status === 'archived') return { ...NOT_CHECKED, why: 'not checked, because the inbox row has expired' };
+    if (status !== 'processed') return { why: 'not applied yet, or cleared' };
+    return matches(event, filter) ? undefined : { why: 'excluded by the filters' };
+  }
+  const candidates = await judge(services, repair, events, filter);
+  return candidates.map(({ event, skip }) => ({ event, skip: obstacleOf(event) ?? skip }));
+}
+
+const isOfRepair = ({ source = '' }: EventFilter): boolean => isRepairSource(source);
+
+function handles({ name, sources }: Repair, event: RecordedEvent): boolean {
+  const source = withRepairs(sources).get(repairSource(name, eventOf(event).source));
+  return source !== undefined && ruleFor(source, event.record) !== undefined;
+}
+
+/** Adds to each event its repair of this name, whose state comes before any other reason to skip it. */
+async function judge(
+  services: HistoryServices,
+  { name }: Repair,
+  events: readonly RecordedEvent[],
+  filter: EventFilter,
+): Promise<readonly Candidate<Repairable>[]> {
+  const keyOf = (event: RecordedEvent): string => repairKey(name, eventOf(event));
+  const repairs = await readRepairs(services, events.map(keyOf));
+  const candidates = isOfRepair(filter)
+    ? await judgeRepaired(services, events, filter)
+    : events.map((event) => ({ event, skip: skipOfEvent(event, filter) }));
+  return candidates.map(({ event, skip }) => {
+    const repair = repairs.get(keyOf(event));
+    const ofPayload = hasPayload(event) ? undefined : NO_PAYLOAD;
+    const ofRepair = skipOfRepair(event, repair, filter, services.clock.now());
+    return { event: { ...event, repair }, skip: ofRepair ?? skip ?? ofPayload };
+  });
+}
+
+function skipOfRepair(
+  event: RecordedEvent,
+  repair: KnownEvent | undefined,
+  { tenant }: EventFilter,
+  now: EpochMs,
+): Skip | undefined {
+  if (repair === undefined || isClearedForRerun(repair)) return undefined;
+  const { status, source: own, parkReason } = summaryOf(repair);
+  // Each different reason is a line of the preview, so it names a tenant only if the operator did.
+  const source = forTenant(withoutTenant(own), tenant);
+  switch (status) {
+    case 'processed':
+      return { why: 'already repaired', isExpected: true, countsAs: 'done' };
+    case 'discarded': {
+      const clear = suggest('inbox clear --reason TEXT', source === own ? own : forTenant(source, 'TENANT'), 'ID');
+      const why = `the repair was discarded. To allow one again: ${clear}`;
+      return { why, isExpected: true, countsAs: 'left out' };
+    }
+    case 'parked':
+      return parkReason === 'stopped'
+        ? { why: `the repair was stopped. To run it: ${suggestRedriveStopped(source)}` }
+        : { why: `the repair is parked. See why with: ${suggest(`dlq list${sourceFlags({ tenant })}`)}` };
+    default:
+      if (isWaitingInQueue(repair, now))
+        return { why: 'the repair is already queued', isExpected: true, earlierResult: repairQueued(event) };
+      return repair.inbox === undefined || repair.inbox.row.status === 'cleared'
+        ? undefined
+        : { why: 'the repair is running, or waiting for a retry', isExpected: true };
+  }
+}
+
+function skipOfEvent(event: RecordedEvent, filter: EventFilter): Skip | undefined {
+  if (event.inbox === undefined) return NOT_CHECKED;
+  const isProcessed = event.inbox.row.status === 'processed';
+  return skipOfStep(event, filter) ?? (isProcessed ? undefined : { why: 'cleared for a replay' });
+}

@@ -1,0 +1,122 @@
+/**
+ * Replay applies a stored event again: it clears the inbox row, then queues the stored payload. The row records who
+ * requested the replay and why. After a crash between the two steps, the row is already cleared, so a second run only
+ * queues the event.
+ */
+
+import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRow } from '../../../lambda/core/inbox/inbox-row.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { fromEnvelope, unpackBody } from '../../../lambda/core/queue/envelope.ts';
+import { FOR_REPLAY } from '../../../lambda/core/queue/wait-state.ts';
+import { type EpochMs, epochMs, toIso } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import type { StoredEvent } from '../../aws/operator-history.ts';
+import { suggest } from '../../base/suggest.ts';
+import type { ActionResult } from '../../base/views.ts';
+import { effectsOfRerun, ORDERED_REPLAY, requireClearable, suggestRedrive, tryClear } from '../../inbox/clear.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../../records/event-summary.ts';
+import type { RepairSummary } from '../../records/find-repairs.ts';
+import { isWaitingInQueue, lastClearOf } from '../../records/sent-mark.ts';
+import { markQueued } from '../../records/update-record.ts';
+import type { AuditInfo } from '../../toolkit/confirm.ts';
+import { NO_PAYLOAD } from '../correction/select-applied.ts';
+
+const describeWaiting = ({ source, eventId }: InboxRow): string =>
+  `This event is waiting for a retry. To hurry it, use \`${suggest('events retry', source, eventId)}\`: a replay applies an event again if its retry has just succeeded.`;
+
+/** @returns what the operator must know before confirming. @throws UserError if the event cannot be replayed. */
+export function checkReplay(
+  event: KnownEvent,
+  now: EpochMs,
+  hasOrder: boolean,
+  repairs: readonly RepairSummary[],
+): readonly string[] {
+  const { record, inbox } = event;
+  if (statusOf(event) === 'discarded') {
+    throw new UserError('This event was discarded and cannot be replayed. To apply it, have the provider resend it.');
+  }
+  if (record?.itemIndex === 'all') {
+    throw new UserError(
+      `This is a whole batch. Replay its events individually, or use: ${suggestRedrive(summaryOf(event))}`,
+    );
+  }
+  if (isWaitingInQueue(event, now))
+    return ['A replay of this event is already queued. It is sent again in case that was lost, and is applied once.'];
+  const repaired = repairs.flatMap(describeRepair);
+  if (inbox === undefined) {
+    return [
+      `The inbox has no row for this event. ${hasOrder ? ORDERED_REPLAY : 'If it was ever applied, its writes will be made again.'}`,
+      ...repaired,
+    ];
+  }
+  if (inbox.row.status !== 'cleared') requireClearable(inbox, now);
+  const isWaiting = statusOf(event) === 'failed';
+  return [...effectsOfRerun(inbox, hasOrder), ...(isWaiting ? [describeWaiting(inbox.row)] : []), ...repaired];
+}
+
+function describeRepair({ name, status }: RepairSummary): readonly string[] {
+  if (status === 'discarded') return [];
+  return status === 'processed'
+    ? [`The repair ${name} has corrected this event. The correction stays, and is not made again after the replay.`]
+    : [`The repair ${name} of this event is ${status}. Unless it commits first, it will be parked.`];
+}
+
+export const replayQueued = ({ record }: RecordedEvent): ActionResult => ({
+  key: record.key,
+  ok: true,
+  message: 'queued for replay',
+});
+
+/** Replays one event of a selection. If another run has got to it first, it is skipped. */
+export async function replaySelected(
+  services: HistoryServices,
+  event: RecordedEvent,
+  decision: AuditInfo,
+): Promise<ActionResult> {
+  const { key } = event.record;
+  const stored = await services.history.load(event.record);
+  if (stored === undefined) return { key, ok: false, message: `skipped: ${NO_PAYLOAD.why}` };
+  return (await replayEvent(services, event, stored, decision))
+    ? replayQueued(event)
+    : { key, ok: false, message: 'skipped: it changed after it was selected' };
+}
+
+/** @returns `false` if the inbox row has changed since `event` was read. Nothing is queued then. */
+export async function replayEvent(
+  { deployment, history, inbox, clock }: HistoryServices,
+  event: KnownEvent,
+  stored: StoredEvent,
+  decision: AuditInfo,
+): Promise<boolean> {
+  const queue = await deployment.queue('events');
+  const body = await history.toMessage({ ...stored, wait: FOR_REPLAY });
+  let { record } = event;
+  let clearedAt = lastClearOf(event);
+  if (event.inbox === undefined) {
+    if (record?.rowKey !== undefined) {
+      // The new inbox row is keyed by the current event ID, so remove the record's pointer to a row under an earlier
+      // ID. The record is updated first, so that a second run after a crash finds the new row.
+      const moved = { ...record, rowKey: undefined, rowKeyAt: clock.now() };
+      if (!(await history.save(moved))) return false;
+      record = { ...moved, revision: moved.revision + 1 };
+    }
+    const { rawBody } = unpackBody(stored, stored.body.bytes);
+    const entry = { at: toIso(clock.now()), ...decision, was: 'cleared', processedAt: undefined } as const;
+    const created = await inbox.createCleared(
+      fromEnvelope(stored, { rawBody, bodyHash: sha256Hex(rawBody) }, undefined),
+      entry,
+    );
+    if (created === 'changed') return false;
+    clearedAt = epochMs(Date.parse(entry.at));
+  } else if (event.inbox.row.status !== 'cleared') {
+    const entry = await tryClear(inbox, clock, event.inbox, decision);
+    if (entry === undefined) return false;
+    clearedAt = epochMs(Date.parse(entry.at));
+  }
+  await queue.send({ body, attributes: {}, fifo: undefined, tenant: withoutTenant(stored.source) });
+  const at = clock.now();
+  if (record !== undefined) await markQueued(history, { ...record, sent: { at, clearedAt } }, at);
+  return true;
+}

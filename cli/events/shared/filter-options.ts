@@ -1,0 +1,91 @@
+import { type Command, Option } from 'commander';
+import { type DurationMs, days, plus } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { requireSourceName } from '../../base/known-source.ts';
+import type { Terminal } from '../../base/ports.ts';
+import { splitSourceFilter } from '../../base/source-filter.ts';
+import type { EventName } from '../../records/event-arguments.ts';
+import { type EventServices, requireHistory } from '../../records/event-services.ts';
+import { EVENT_STATUSES } from '../../records/event-summary.ts';
+import { requireOneTag, resolveTag } from '../../records/resolve-tag.ts';
+import { resolveType } from '../../records/resolve-type.ts';
+import type { EventFilter } from '../../records/search-history.ts';
+import { TAG_CAVEAT } from '../../records/tag-caveat.ts';
+import { parseName, parseText, parseTime, parseType } from '../../toolkit/filter-values.ts';
+import { lastOption, type TargetOptions, tenantOption } from '../../toolkit/options.ts';
+
+export interface FilterOptions extends EventFilter, TargetOptions {
+  readonly last?: DurationMs;
+}
+
+/** Adds the filters on how an event was received. */
+export const withFilterOptions = (command: Command): Command =>
+  command
+    .option('--source <source>', 'only events of this source')
+    .addOption(tenantOption('only events of this tenant'))
+    .option('--type <type>', "only this event type, or a wildcard such as 'invoice.*'", parseType)
+    .option('--tag <tag>', 'only events with this tag, such as a customer ID', parseText)
+    .addOption(lastOption(days(3650)).default(undefined).conflicts('from'))
+    .option(
+      '--from <time>',
+      'only events received at or after this date or time (UTC)',
+      (text) => parseTime(text).first,
+    )
+    .option(
+      '--to <time>',
+      'only events received up to and including this date or time (UTC)',
+      (text) => parseTime(text).last,
+    );
+
+/** Adds the filters on an event's application. They need its inbox row, so they never match an archived event. */
+export const withApplicationOptions = (command: Command): Command =>
+  command
+    .option('--release <release>', 'only events that this release applied', parseName)
+    .option(
+      '--applied-after <time>',
+      'only events applied at or after this date or time (UTC)',
+      (text) => parseTime(text).first,
+    )
+    .option(
+      '--applied-before <time>',
+      'only events applied up to and including this date or time (UTC)',
+      (text) => parseTime(text).last,
+    );
+
+export const statusOption = (): Option =>
+  new Option('--status <status>', 'only events with this status').choices(EVENT_STATUSES);
+
+/** Beside the name of an event, `--tenant` is part of that name, and not a filter. */
+export const hasFilter = (
+  { source, tenant, type, status, tag, last, from, to }: FilterOptions,
+  name?: EventName,
+): boolean =>
+  (source ?? type ?? status ?? tag ?? last ?? from ?? to ?? (name === undefined ? tenant : undefined)) !== undefined;
+
+/**
+ * Returns the filter, whose `source` never includes the tenant.
+ *
+ * @throws UserError for an unknown source, a list of tags or types, or a period that ends before it starts.
+ */
+export async function filterOf(
+  options: FilterOptions,
+  services: EventServices,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<EventFilter> {
+  const { deployment, clock } = services;
+  const { status, messageStatus, last, to, release, appliedAfter, appliedBefore } = options;
+  requireSourceName(deployment, options.source);
+  const { source, tenant } = splitSourceFilter(options);
+  const from = last === undefined ? options.from : plus(clock.now(), -last);
+  if (from !== undefined && to !== undefined && from > to) {
+    throw new UserError('The period ends before it starts. Check --from, --last and --to.');
+  }
+  if (appliedAfter !== undefined && appliedBefore !== undefined && appliedAfter > appliedBefore) {
+    throw new UserError('The period ends before it starts. Check --applied-after and --applied-before.');
+  }
+  const tag = options.tag === undefined ? undefined : await resolveTag(requireHistory(services).history, options.tag);
+  if (tag !== undefined) await requireOneTag(requireHistory(services).history, tag);
+  const type = await resolveType(services, { ...options, from });
+  if (tag !== undefined) terminal.note(TAG_CAVEAT);
+  return { source, tenant, type, status, messageStatus, tag, from, to, release, appliedAfter, appliedBefore };
+}

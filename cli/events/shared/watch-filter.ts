@@ -1,0 +1,73 @@
+import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { isExpectedError } from '../../base/expected-error.ts';
+import type { Terminal } from '../../base/ports.ts';
+import { createSeenValues } from '../../base/seen-values.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, typeOf } from '../../records/event-summary.ts';
+import { type EventFilter, searchHistory } from '../../records/search-history.ts';
+import { shownType } from '../../records/shown-text.ts';
+
+export interface WatchedFilter {
+  /** The same filter, which also notes the values of the events that a search reads. */
+  readonly filter: EventFilter;
+  /** Says that nothing matched, and which values exist. If the search read no event, it reads the newest page. */
+  explainNoMatch(terminal: Pick<Terminal, 'note'>): Promise<void>;
+}
+
+export interface WatchOptions {
+  /** The status of the events that the command acts on. @default every status */
+  readonly status?: EventStatus;
+  /** Keeps the tags and tenants of other events, which identify customers, out of the output. */
+  readonly hidesCustomers?: true;
+}
+
+/** Prepares the explanation that a command prints if its filter selects no event. */
+export function watchFilter(
+  services: HistoryServices,
+  filter: EventFilter,
+  { status, hidesCustomers }: WatchOptions = {},
+): WatchedFilter {
+  const seen = createSeenValues(status === undefined ? 'event' : `${status} event`, {
+    source: filter.source,
+    tenant: filter.tenant,
+    type: filter.type,
+    status: status === undefined ? filter.status : undefined,
+    'message status': filter.messageStatus,
+    tag: filter.tag,
+    release: filter.release,
+    'time of receipt': filter.from ?? filter.to,
+    'time of application': filter.appliedAfter ?? filter.appliedBefore,
+  });
+
+  function onRead(event: KnownEvent): void {
+    if (status !== undefined && statusOf(event) !== status) return;
+    const { record, inbox } = event;
+    const { key, receivedAt } = record === undefined ? inbox.row : record;
+    const { source, tenant } = splitTenant(splitKey(key).source);
+    seen.add({
+      source,
+      type: shownType(typeOf(event)),
+      status: statusOf(event),
+      ...(hidesCustomers === undefined && { tenant, tag: record?.tags }),
+      release: inbox?.row.application?.release,
+      'time of receipt': receivedAt,
+      'time of application': inbox?.row.application?.at,
+    });
+  }
+
+  return {
+    filter: { ...filter, onRead },
+    async explainNoMatch(terminal) {
+      const isFiltered = Object.values(filter).some((value) => value !== undefined);
+      try {
+        if (seen.isEmpty() && isFiltered)
+          await searchHistory(services, { status, onRead })[Symbol.asyncIterator]().next();
+      } catch (error) {
+        // The values are only a hint, so an error while reading them must not change the exit code.
+        if (!isExpectedError(error)) throw error;
+      }
+      if (status !== undefined && isFiltered && seen.isEmpty()) terminal.note(`No ${status} events match.`);
+      else seen.explain(terminal);
+    },
+  };
+}

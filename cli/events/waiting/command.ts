@@ -1,0 +1,197 @@
+import { type Command, Option } from 'commander';
+import { repairNameOf } from '../../../lambda/core/repair.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { suggest } from '../../base/suggest.ts';
+import { isStopped } from '../../pause/pause.ts';
+import {
+  type EventName,
+  eventNamesOf,
+  requireNamedEvents,
+  withEventListArguments,
+} from '../../records/event-arguments.ts';
+import { type EventServices, type HistoryServices, openEventServices } from '../../records/event-services.ts';
+import type { KnownEvent } from '../../records/event-summary.ts';
+import { requireAuditInfo } from '../../toolkit/confirm.ts';
+import type { Context, ExitCode } from '../../toolkit/context.ts';
+import { openTarget, wholeNumber, withTargetOptions } from '../../toolkit/options.ts';
+import { DEFAULT_RATE } from '../../toolkit/pace.ts';
+import { noteUnparkable } from '../erase/note-unfinished.ts';
+import { everyTenant } from '../repair/stop-repair.ts';
+import { type BulkOptions, type BulkPlan, type Candidate, previewAndRun, selectionOf } from '../shared/bulk.ts';
+import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from '../shared/filter-options.ts';
+import { watchFilter } from '../shared/watch-filter.ts';
+import {
+  createParkMessage,
+  createRetryMessage,
+  type MessageAction,
+  type MessageCommand,
+  requireMessageControl,
+} from './control-messages.ts';
+import { createPark, createRetry, openControl } from './control-waiting.ts';
+import { actOnMessages } from './message-commands.ts';
+import { noteLeftOut, type Subject, selectMessages } from './select-messages.ts';
+import { obstacleOf, selectWaiting } from './select-waiting.ts';
+
+interface WaitingOptions extends FilterOptions, BulkOptions {
+  readonly all?: true;
+  readonly messages?: true;
+}
+
+const NO_LONGER_WAITING = 'No longer waiting';
+
+type Argument = string | undefined;
+
+/** Adds `events retry` and `events park`. */
+export function addWaitingCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
+  const add = (name: string): Command =>
+    withEventListArguments(withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')))
+      .addOption(
+        new Option('--status <status>', 'accepted as in `events list`; only failed events wait').choices(['failed']),
+      )
+      .option('--all', 'all waiting events')
+      .addOption(new Option('--messages', `${name} the events' unfinished outbox messages instead`).conflicts('status'))
+      .option('--limit <n>', 'maximum number of events or messages', wholeNumber(1, 100_000_000))
+      .option('--yes', 'skip the confirmation');
+
+  add('retry')
+    .summary('attempt waiting events now, without risk of applying them twice')
+    .description('Queues one extra attempt for each event that is waiting for a retry, oldest first.')
+    .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE)
+    .addHelpText('after', RETRY_HELP)
+    .action(async (first: Argument, ids: readonly string[], options: WaitingOptions) => {
+      const names = eventNamesOf(first, ids, options.tenant);
+      const opened = await open('retry', names, options, context);
+      if (options.messages === true)
+        return end(await controlMessages('retry', createRetryMessage(opened), opened, names, options, context));
+      const services = await openControl(opened, 'retry');
+      if (isStopped(await (await services.deployment.worker()).state()))
+        context.terminal.note(`The worker is paused, so the attempts will run after: ${suggest('resume')}`);
+      const selected = await select(services, names, options, context);
+      const act = createRetry(services);
+      const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
+      end(await previewAndRun({ verb: 'Retry', kind: 'queued', ...selected, act, missed }, options, context));
+      await noteLeftOut('retry', services, selected.subject, context.terminal);
+    });
+
+  add('park')
+    .summary('stop retrying waiting events and move them to the DLQ')
+    .description(
+      'Moves events that are waiting for a retry to the dead-letter queue, where you can redrive or discard them.',
+    )
+    .option('--reason <text>', 'reason to record with the event')
+    .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
+    .addHelpText('after', PARK_HELP)
+    .action(
+      async (
+        first: Argument,
+        ids: readonly string[],
+        options: WaitingOptions & { readonly reason?: string; readonly by?: string },
+      ) => {
+        const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
+        requireAuditInfo(decision);
+        const names = eventNamesOf(first, ids, options.tenant);
+        const opened = await open('park', names, options, context);
+        if (options.messages === true)
+          return end(
+            await controlMessages('park', createParkMessage(opened, decision), opened, names, options, context),
+          );
+        const services = await openControl(opened, 'park');
+        const selected = await select(services, names, options, context);
+        const repair = repairNameOf(options.source ?? '');
+        if (repair !== undefined)
+          context.terminal.note(
+            `This misses the repairs that have had no attempt. To stop all${everyTenant(options)}: ${suggest('events repair --stop', repair)}`,
+          );
+        const act = createPark(services, decision);
+        // A missed event may have been in the middle of an attempt, and can fail again.
+        const missed = { why: NO_LONGER_WAITING };
+        end(await previewAndRun({ verb: 'Park', kind: 'parked', ...selected, act, missed }, options, context));
+        if ('filter' in selected.subject) await noteUnparkable(services, selected.subject.filter, context.terminal);
+        await noteLeftOut('park', services, selected.subject, context.terminal);
+      },
+    );
+}
+
+async function open(
+  command: 'retry' | 'park',
+  names: readonly EventName[],
+  options: WaitingOptions,
+  context: Context,
+): Promise<EventServices> {
+  const [name] = names;
+  if ((name !== undefined) === (hasFilter(options, name) || options.all === true)) {
+    throw new UserError(`Select the events to ${command} with either an event ID, filters such as --source, or --all.`);
+  }
+  return openEventServices(await openTarget(options, context), context.clock);
+}
+
+async function controlMessages(
+  command: MessageCommand,
+  act: MessageAction,
+  services: EventServices,
+  names: readonly EventName[],
+  options: WaitingOptions,
+  context: Context,
+): Promise<ExitCode> {
+  await requireMessageControl(services, command);
+  const subject =
+    names.length === 0
+      ? { filter: await filterOf(options, services, context.terminal) }
+      : { events: await requireNamedEvents(services, names) };
+  const messages = await selectMessages(command, services, subject, context.terminal);
+  return actOnMessages(command, messages, act, { ...options, tenant: names[0]?.tenant ?? options.tenant }, context);
+}
+
+async function select(
+  services: HistoryServices,
+  names: readonly EventName[],
+  options: WaitingOptions,
+  { terminal }: Context,
+): Promise<Pick<BulkPlan<KnownEvent>, 'selection' | 'explainNoMatch'> & { readonly subject: Subject }> {
+  if (names.length > 0) {
+    const events = await requireNamedEvents(services, names);
+    return { selection: () => events.map(candidateOf), subject: { events } };
+  }
+  const given = await filterOf(options, services, terminal);
+  const { filter, explainNoMatch } = watchFilter(services, given, { status: 'failed' });
+  const selection = selectionOf(filter, async function* (each) {
+    for await (const event of selectWaiting(services, each)) yield candidateOf(event);
+  });
+  return { selection, explainNoMatch, subject: { filter: { ...given, status: undefined } } };
+}
+
+function candidateOf(event: KnownEvent): Candidate {
+  const why = obstacleOf(event, 'preview');
+  return { event, skip: why === undefined ? undefined : { why } };
+}
+
+const EXIT_CODES = `
+Exit codes:
+  0  success
+  1  error
+  2  interrupted, or some events or messages were skipped`;
+
+const RETRY_HELP = `
+The attempt runs only if the event is still waiting, so the command is safe to repeat. It does not count toward
+maxAttempts, and if it fails, the scheduled retries continue unchanged. It needs event history.
+With --messages, each failed message of the events and their repairs gets such an attempt when it next returns to
+the consumer, usually within five minutes. That works without history, except for --tag.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events retry --all --stack Webhooks
+  npx oncehook events retry --source stripe --last 2h --rate 5 --yes
+  npx oncehook events retry stripe evt_1PqZ
+  npx oncehook events retry --messages --all`;
+
+const PARK_HELP = `
+An event whose attempt is running is skipped. A parked event stays parked until you redrive or replay it, or its
+provider delivers it again. The command needs event history and the policy in the output HistoryPayloadPolicyArn.
+With --messages, it stops the messages of the events and their repairs, also those that have had no attempt, and needs
+no payload policy. Outbound webhooks and the messages of another reader cannot be stopped.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events park stripe evt_1PqZ --reason 'customer was deleted' --stack Webhooks
+  npx oncehook events park --source stripe --type 'invoice.*' --yes
+  npx oncehook events park --messages --tag cus_7 --reason 'deletion request 4711'`;

@@ -1,0 +1,93 @@
+/**
+ * Retries or parks one outbox message. Both only change the message's inbox row, which the consumer reads when the
+ * message next returns from its queue. See `lambda/adapters/dynamodb/build-message-writes.ts`.
+ */
+import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
+import { type MessageState, messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
+import { once } from '../../../lambda/core/once.ts';
+import { type EpochMs, milliseconds } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { suggestInResult } from '../../base/suggest.ts';
+import { requireControl } from '../../pause/require-control.ts';
+import type { EventServices } from '../../records/event-services.ts';
+import { describeOtherReader, type UnfinishedMessage } from '../../records/unfinished-messages.ts';
+import type { AuditInfo } from '../../toolkit/confirm.ts';
+import { deployedWindow } from '../../toolkit/deployed-window.ts';
+import type { Skip } from '../shared/bulk.ts';
+
+export type MessageCommand = 'retry' | 'park';
+
+/** @returns why the message was skipped, or `undefined` if its row was changed. */
+export type MessageAction = (message: UnfinishedMessage) => Promise<Skip | undefined>;
+
+/** @throws UserError if the stack has no consumer, or an earlier release deployed it. */
+export async function requireMessageControl(services: EventServices, command: MessageCommand): Promise<void> {
+  await requireControl(services.deployment, `events ${command} --messages`, 2);
+  const reader = await describeOtherReader(services);
+  if (reader !== undefined)
+    throw new UserError(`This stack's messages cannot be retried or stopped, because ${reader}. Nothing was changed.`);
+}
+
+const RUNNING: Skip = { why: 'an attempt is running. If it fails, run the command again' };
+const MAY_BE_CONSUMED: Skip = {
+  why: 'cannot be stopped, and may be consumed already, because the event was first applied before the dedup window',
+};
+const expected = (why: string): Skip => ({ why, isExpected: true });
+
+/** Why a command leaves a message in this state as it is. */
+function skipIn(command: MessageCommand, state: MessageState): Skip {
+  const isPark = command === 'park';
+  switch (state) {
+    case 'running':
+      return RUNNING;
+    case 'no-row':
+    case 'waiting':
+      return isPark ? MAY_BE_CONSUMED : expected('queued for an attempt');
+    case 'held':
+    case 'parked':
+      return expected(
+        isPark ? 'already parked' : `parked. To retry, use: ${suggestInResult('dlq redrive --queue outbox --id ID')}`,
+      );
+    case 'discarded':
+      return expected('discarded');
+    case 'finished':
+      return isPark ? { why: 'consumed before the command could act' } : expected('already consumed');
+  }
+}
+
+/** Why a message cannot be retried or parked, or `undefined` if it can. */
+export function skipOfMessage(command: MessageCommand, message: UnfinishedMessage, now: EpochMs): Skip | undefined {
+  const row = message.inbox?.row;
+  const state = messageStateOf(row, now, message.lastAppliedAt);
+  if (command === 'retry') return state === 'waiting' && row?.status === 'failed' ? undefined : skipIn(command, state);
+  if (row !== undefined && row.key !== consumerKey(message.id))
+    return { why: 'the ID is stored as a hash, and the event was not found' };
+  // A message still reads `parked` while its redrive or replay waits in the queue.
+  const canStop = state === 'waiting' || state === 'parked' || (state === 'no-row' && !message.mayBeConsumed);
+  return canStop ? undefined : skipIn(command, state);
+}
+
+/**
+ * Orders messages for a command. Parking the head of a FIFO group releases the messages behind it, so those are held
+ * first. They are the newest, and have had no attempt.
+ *
+ * @param messages Oldest first, with the parked ones first and the unattempted ones last.
+ */
+export const inOrderOf = (command: MessageCommand, messages: readonly UnfinishedMessage[]) =>
+  command === 'park' ? messages.toReversed() : messages;
+
+export const createRetryMessage =
+  ({ inbox, clock }: EventServices): MessageAction =>
+  async ({ id, inbox: record }) => {
+    const { isChanged, found } = await inbox.messages.retry(record?.row.key ?? consumerKey(id), clock.now());
+    return isChanged ? undefined : skipIn('retry', found);
+  };
+
+export function createParkMessage({ deployment, inbox, clock }: EventServices, decision: AuditInfo): MessageAction {
+  const readWindow = once(async () => (await deployedWindow(await deployment.inspection())) ?? milliseconds(0));
+  return async (message) => {
+    const action = { at: clock.now(), ...decision };
+    const { isChanged, found } = await inbox.messages.hold(message, action, await readWindow());
+    return isChanged ? undefined : skipIn('park', found);
+  };
+}

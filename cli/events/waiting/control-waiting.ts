@@ -1,0 +1,95 @@
+/**
+ * Retries or parks one waiting event.
+ *
+ * Retrying changes no stored data: it sends a message, and the worker makes an extra attempt if the inbox row is still
+ * failed. See `lambda/work/extra-attempt.ts`.
+ *
+ * Parking sends the dead letter first and updates the inbox row second, as a worker does, so a parked row always has a
+ * dead letter. Parking can stop halfway in two ways:
+ * - If the command is interrupted between those two steps, or an attempt claims the row first, the DLQ has a redundant
+ *   message for an event that is still being retried. Redriving it is safe, because the inbox deduplicates it.
+ * - If the command is interrupted before it updates history, the event is parked. The worker updates history when it
+ *   next receives the event's original queue message.
+ */
+import { withExpiry } from '../../../lambda/core/history/history-record.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { encodeRetryMessage } from '../../../lambda/core/queue/retry-message.ts';
+import { forDeadLetter } from '../../../lambda/core/queue/wait-state.ts';
+import { epochMs } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import type { ActionResult } from '../../base/views.ts';
+import { requireControl } from '../../pause/require-control.ts';
+import { type EventServices, type HistoryServices, requireHistory } from '../../records/event-services.ts';
+import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
+import type { AuditInfo } from '../../toolkit/confirm.ts';
+import { obstacleOf } from './select-waiting.ts';
+
+/** Retries or parks one event. The result has the reason if the event was skipped. */
+export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
+
+/** @throws UserError without history, or for a stack that an earlier release deployed. */
+export async function openControl(services: EventServices, command: 'retry' | 'park'): Promise<HistoryServices> {
+  if (services.history === undefined) {
+    throw new UserError(
+      `events ${command} needs event history. Set \`history: true\` on the construct and deploy; it then works for events that fail afterwards. Nothing was changed.`,
+    );
+  }
+  await requireControl(services.deployment, `events ${command}`);
+  return requireHistory(services);
+}
+
+/** @param pace Waits before each message, for a caller whose loop does not limit the rate. */
+export function createRetry({ deployment }: HistoryServices, pace?: () => Promise<void>): WaitingAction {
+  return async (event) => {
+    const { key } = summaryOf(event);
+    const obstacle = obstacleOf(event);
+    if (obstacle !== undefined) return skipped(key, obstacle);
+    await pace?.();
+    const queue = await deployment.queue('events');
+    await queue.send({
+      body: encodeRetryMessage(key),
+      attributes: {},
+      fifo: undefined,
+      tenant: withoutTenant(splitKey(key).source),
+    });
+    return { key, ok: true, message: 'queued for an extra attempt' };
+  };
+}
+
+export const createPark =
+  ({ deployment, history, inbox, clock }: HistoryServices, decision: AuditInfo): WaitingAction =>
+  async (event) => {
+    const { key } = summaryOf(event);
+    const obstacle = obstacleOf(event);
+    const stored = obstacle === undefined && event.record !== undefined ? await history.load(event.record) : undefined;
+    // Reread the record just before parking, to get its current revision and to make it less likely that a redundant
+    // dead letter is sent.
+    const record = stored === undefined ? undefined : await history.read(key);
+    if (stored === undefined || record === undefined) return skipped(key, obstacle ?? 'history has no payload');
+    const seen = await inbox.read(record.rowKey ?? key);
+    if (seen?.row.status !== 'failed') return skipped(key, obstacleOf({ record, inbox: seen }) ?? 'it has changed');
+
+    const { lastError, failedAt = 0 } = seen.row;
+    const parked = {
+      reason: 'operator',
+      lastError: lastError && { name: lastError.name, message: lastError.message },
+    } as const;
+    const body = await history.toMessage({ ...stored, wait: forDeadLetter(parked) });
+    await (await deployment.queue('eventsDlq')).send({ body, attributes: {}, fifo: undefined });
+    // Parking applies to the deliveries received up to its timestamp. The timestamp must therefore not precede the last
+    // failure, even if this machine's clock is slow.
+    const at = epochMs(Math.max(clock.now(), failedAt));
+    if (!(await inbox.park(seen, { at, ...decision })))
+      return skipped(
+        key,
+        'an attempt or a replay came first. A spare message is left in the DLQ, and is safe to redrive',
+      );
+
+    // If the record has changed since it was read, the save does nothing and the newer version is kept. `changedAt`
+    // uses only times from the Lambda functions' clock, not this machine's.
+    const changedAt = epochMs(Math.max(record.changedAt ?? 0, failedAt));
+    await history.save(withExpiry({ ...record, state: 'parked', parkReason: 'operator', changedAt }, at));
+    return { key, ok: true, message: 'parked' };
+  };
+
+const skipped = (key: string, why: string): ActionResult => ({ key, ok: false, message: `skipped: ${why}` });

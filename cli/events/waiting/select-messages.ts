@@ -1,0 +1,107 @@
+/** Selects the outbox messages of `events retry` and `events park`, and reports those that a command leaves alone. */
+import { oneLine } from '../../../lambda/core/user-error.ts';
+import { isExpectedError } from '../../base/expected-error.ts';
+import type { Terminal } from '../../base/ports.ts';
+import { plural } from '../../base/printable.ts';
+import { type EventServices, requireHistory } from '../../records/event-services.ts';
+import type { KnownEvent } from '../../records/event-summary.ts';
+import { findRepairs, keysOf } from '../../records/find-repairs.ts';
+import { listEvents } from '../../records/list-events.ts';
+import type { EventFilter } from '../../records/search-history.ts';
+import {
+  describeOtherReader,
+  findMatchingMessages,
+  findMessagesOf,
+  type UnfinishedMessage,
+} from '../../records/unfinished-messages.ts';
+import { watchFilter } from '../shared/watch-filter.ts';
+import type { MessageCommand } from './control-messages.ts';
+
+/** The events that an operator has selected. */
+export type Subject = { readonly events: readonly KnownEvent[] } | { readonly filter: EventFilter };
+
+async function findMessages(
+  services: EventServices,
+  subject: Subject,
+  scope: 'all' | 'attempted',
+): Promise<readonly UnfinishedMessage[]> {
+  if ('filter' in subject) return findMatchingMessages(services, subject.filter, scope);
+  return findMessagesOf(services, [
+    ...subject.events,
+    ...(await findRepairs(services, subject.events.flatMap(keysOf))),
+  ]);
+}
+
+/** The unfinished messages of the events and their repairs. It explains a selection that is empty or incomplete. */
+export async function selectMessages(
+  command: MessageCommand,
+  services: EventServices,
+  subject: Subject,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<readonly UnfinishedMessage[]> {
+  const messages = await findMessages(services, subject, command === 'park' ? 'all' : 'attempted');
+  if ('events' in subject) return messages;
+  const { filter } = subject;
+  if (services.history === undefined) {
+    if (command === 'park')
+      terminal.note('Not checked: messages that have had no attempt. Without history, only an event ID finds them.');
+  } else if (messages.length === 0) {
+    const watched = watchFilter(requireHistory(services), filter);
+    const { events, cursor } = await listEvents(services, { ...watched.filter, limit: 1 });
+    if (events.length === 0 && cursor === undefined) await watched.explainNoMatch(terminal);
+  }
+  return messages;
+}
+
+/** Says how many messages a command without `--messages` has left out. */
+export async function noteLeftOut(
+  command: MessageCommand,
+  services: EventServices,
+  subject: Subject,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  const messages = await readForNote(services, () => findMessages(services, subject, 'attempted'), terminal);
+  const { length } = messages.filter(({ status }) => (command === 'park' ? status !== 'parked' : status === 'failed'));
+  if (length > 0)
+    terminal.note(`Left out: ${plural(length, 'waiting outbox message')}. To ${command} messages, add --messages.`);
+}
+
+/** Points from `--status failed` to the failing messages, whose events count as processed. */
+export async function noteFailingMessages(
+  services: EventServices,
+  filter: EventFilter,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  const find = async (): Promise<readonly UnfinishedMessage[]> => {
+    const messages = await findMatchingMessages(services, { ...filter, status: undefined }, 'attempted');
+    return messages.filter(({ status }) => status === 'failed');
+  };
+  const { length } = await readForNote(services, find, terminal);
+  if (length > 0)
+    terminal.note(
+      `Left out: ${plural(length, 'failing outbox message')}. To list events with such a message, use --message-status failed instead of --status.`,
+    );
+}
+
+/**
+ * Reads unfinished messages for a command that does not act on them, and whose exit code they must not change. It
+ * reports those that no command can stop, and returns the consumer's.
+ */
+export async function readForNote(
+  services: EventServices,
+  find: () => Promise<readonly UnfinishedMessage[]>,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<readonly UnfinishedMessage[]> {
+  try {
+    const messages = await find();
+    const reader = messages.length === 0 ? undefined : await describeOtherReader(services);
+    if (reader === undefined) return messages;
+    terminal.note(
+      `The events have ${plural(messages.length, 'outbox message')} that may be unfinished and cannot be stopped, because ${reader}.`,
+    );
+  } catch (error) {
+    if (!isExpectedError(error)) throw error;
+    terminal.note(`note: The events' outbox messages were not checked: ${oneLine(error)}`);
+  }
+  return [];
+}

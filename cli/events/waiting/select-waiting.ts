@@ -1,0 +1,71 @@
+/** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
+import { LEGACY_TIMELINE } from '../../../lambda/core/history/timeline.ts';
+import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
+import { ifJson } from '../../base/invocation.ts';
+import { matchesSource } from '../../base/source-filter.ts';
+import { suggestRedrive } from '../../inbox/clear.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, splitKey, statusOf, summaryOf } from '../../records/event-summary.ts';
+import { isOwnSource } from '../../records/find-event.ts';
+import { type EventFilter, matches, searchHistory } from '../../records/search-history.ts';
+
+/**
+ * Yields the matching waiting events a page at a time. Memory use and the requests per event do not grow with the
+ * backlog, and no finished event is read.
+ *
+ * Events in the events queue come first, oldest first. They are followed, in no order, by events that wait for their
+ * provider to redeliver them and events that have no history record.
+ */
+export async function* selectWaiting(services: HistoryServices, given: EventFilter): AsyncIterable<KnownEvent> {
+  const { inbox, history } = services;
+  const filter = { ...given, status: 'failed', withRepairs: true } as const;
+  // The inbox keys of events whose rows were created under an earlier event ID rule. History has these events under
+  // different keys, so the second loop would otherwise yield them again. Such events are rare.
+  const earlierKeys = new Set<string>();
+  for await (const { events } of searchHistory(services, {
+    ...filter,
+    timelines: ['queued', LEGACY_TIMELINE],
+    oldestFirst: true,
+  })) {
+    for (const event of events.filter(({ record }) => record.state === 'queued')) {
+      if (event.record.rowKey !== undefined) earlierKeys.add(event.record.rowKey);
+      yield event;
+    }
+  }
+
+  for await (const page of inbox.attentionPages('failed')) {
+    const keys = page.filter(
+      (key) =>
+        !isOwnSource(splitKey(key).source) && !earlierKeys.has(key) && matchesSource(key, { tenant: given.tenant }),
+    );
+    const records = await history.readMany(keys);
+    const others = keys.filter((key) => records.get(key)?.state !== 'queued');
+    for (const [key, listed] of others.length === 0 ? [] : await inbox.readMany(others)) {
+      if (listed.kind !== 'row') continue;
+      const event: KnownEvent = { record: records.get(key), inbox: listed.record };
+      filter.onRead?.(event);
+      if (matches(event, filter)) yield event;
+    }
+  }
+}
+
+/**
+ * Why an event cannot be retried or parked, or `undefined` if it can.
+ *
+ * @param use A `result` is also printed by `--json`, unlike a `preview`.
+ */
+export function obstacleOf(event: KnownEvent, use: 'preview' | 'result' = 'result'): string | undefined {
+  const status = statusOf(event);
+  if (event.inbox?.row.source === OUTBOX_SOURCE) return 'it is an outbox message. Name its event, and add --messages';
+  if (status === 'parked') {
+    const redrive = suggestRedrive(summaryOf(event));
+    return `it is parked. To retry it, use: ${use === 'result' ? ifJson('oncehook dlq redrive', redrive) : redrive}`;
+  }
+  if (status === 'claimed') return 'an attempt is running, or crashed and will be retried';
+  if (status === 'queued') return 'it is queued for an attempt';
+  if (status !== 'failed') return `it is not waiting; its status is ${status}`;
+  if (event.record?.itemIndex === 'all') return use === 'result' ? 'it is a whole batch' : 'stored as a whole batch';
+  return event.record?.bodyHash === undefined || event.record.erased !== undefined
+    ? 'history has no payload'
+    : undefined;
+}

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { aHistory } from '../../history/a-history.ts';
+
+it('parks an unfinished event whose retry finds no handler', async () => {
+  const h = await aHistory();
+  h.deployFailing('refunded');
+  await h.deliver('evt_1', 'refunded', {}, 'asking');
+  h.deploy();
+
+  await h.deliver('evt_1', 'refunded', {}, 'asking');
+  await h.workAll();
+  expect((await h.run('dlq list')).printed.join()).toContain('no-handler');
+
+  h.deploy('refunded');
+  await h.run('dlq redrive --all --yes');
+  await h.workAll();
+  expect(await h.effects()).toBe(1);
+});
+
+it('ignores the retry of a finished event that has no handler any more', async () => {
+  const h = await aHistory();
+  h.deploy('refunded');
+  await h.deliver('evt_1', 'refunded');
+  h.deploy();
+
+  await h.deliver('evt_1', 'refunded');
+  await h.workAll();
+
+  expect((await h.run('dlq list')).printed.join()).not.toContain('evt_1');
+});

@@ -1,0 +1,207 @@
+import { describe, expect, it } from 'vitest';
+import { consumerKey } from '../../../../lambda/core/inbox/inbox-key.ts';
+import { Permanent } from '../../../../lambda/oncehook.ts';
+import { aMailer } from '../../history/a-mailer.ts';
+
+const REPLAY = 'events replay ledger a1 --reason wrong --yes';
+const DISCARD = 'dlq discard --queue outbox --all --reason rest --yes';
+
+/** The consumer has parked the receipt of `a1`, and parks every other copy too. */
+async function aParkedReceipt() {
+  const m = await aMailer();
+  m.api.fail(() => new Permanent('no such template'));
+  await m.payAs('cus_a', 'a1');
+  await m.consume();
+  m.clock.advance(1000);
+  return m;
+}
+
+it.each(['queued', 'failed'])('a discard of a duplicate that a redrive has left spares a %s copy', async (state) => {
+  const { run, pass, consume, api, clock, inQueue } = await aParkedReceipt();
+  await run(REPLAY);
+  await pass(1);
+  clock.advance(1000);
+  expect((await run('dlq redrive --queue outbox --all')).code).toBe(2);
+  if (state === 'failed') {
+    api.fail(() => new Error('down'));
+    await consume();
+  }
+  api.recover();
+
+  const { code, notes } = await run(DISCARD);
+  await pass(30);
+
+  expect([code, api.sent, inQueue('outboxDlq')]).toEqual([0, ['ledger#a1#1'], []]);
+  expect(notes).toContain('its redrive was not stopped');
+});
+
+it('a discard removes the note of the redrive that it stops', async () => {
+  const { run, pass, clock, services } = await aParkedReceipt();
+  await run(REPLAY);
+  await pass(1);
+  clock.advance(1000);
+  await run('dlq redrive --queue outbox --all');
+  const noteOf = async () => (await services.inbox.read(consumerKey('ledger#a1#1')))?.row.lastRedrive;
+  expect(await noteOf()).toBeDefined();
+
+  await run(`${DISCARD} --stop-replays`);
+
+  expect(await noteOf()).toBeUndefined();
+});
+
+it('keeps a dead letter whose payload differs from the redriven one', async () => {
+  const { run, pass, release, inQueue, clock } = await aParkedReceipt();
+  release('fixed', { on: { paid: async (_event, work) => void work.emit('receipt', { to: 'other@example.com' }) } });
+  await run(REPLAY);
+  await pass(1);
+  clock.advance(1000);
+
+  const { code } = await run('dlq redrive --queue outbox --all');
+
+  expect([code, inQueue('outboxDlq')]).toEqual([2, ['ledger#a1#1']]);
+});
+
+it.each([
+  ['is waiting', 0, '', ['ledger#a1#1']],
+  ['has failed', 1, '', ['ledger#a1#1']],
+  ['is waiting, with --stop-replays', 0, ' --stop-replays', []],
+])('a discard of a dead letter while the redrive of another payload %s', async (_, minutes, flag, sent) => {
+  const { run, pass, release, api, clock, inQueue } = await aParkedReceipt();
+  release('fixed', { on: { paid: async (_event, work) => void work.emit('receipt', { to: 'other@example.com' }) } });
+  await run(REPLAY);
+  await pass(1);
+  api.fail();
+  clock.advance(1000);
+  await run('dlq redrive --queue outbox --all');
+  await pass(minutes);
+  api.recover();
+
+  const { code, notes } = await run(`${DISCARD}${flag}`);
+  await pass(10);
+
+  expect([code, inQueue('outboxDlq'), api.sent]).toEqual([0, [], sent]);
+  expect(notes.includes('its redrive was not stopped')).toBe(flag === '');
+  expect(notes.includes('The discard stops that too')).toBe(flag !== '');
+});
+
+it.each([
+  ['warns', [REPLAY], true],
+  ['does not warn', [], false],
+])('a discard %s of the copy that a replay has emitted', async (_, lines, isWarned) => {
+  const { run, workAll } = await aParkedReceipt();
+  for (const line of lines) await run(line);
+  await workAll();
+
+  expect((await run(`${DISCARD} --stop-replays`)).notes.includes('The discard stops that too')).toBe(isWarned);
+});
+
+it.each([
+  ['is waiting', 0, '', ['ledger#a1#1']],
+  ['has failed', 1, '', ['ledger#a1#1']],
+  ['is waiting, with --stop-replays', 0, ' --stop-replays', []],
+])("a discard of the old dead letter while a replay's message %s", async (_, minutes, flag, sent) => {
+  const { run, workAll, pass, api, clock, inQueue } = await aParkedReceipt();
+  api.fail();
+  await run(REPLAY);
+  await workAll();
+  await pass(minutes);
+  api.recover();
+  clock.advance(1000);
+
+  const { code, notes } = await run(`${DISCARD}${flag}`);
+  await pass(10);
+
+  expect([code, inQueue('outboxDlq'), api.sent]).toEqual([0, [], sent]);
+  expect(notes.includes('events park ledger a1 --messages')).toBe(flag === '');
+});
+
+it("the suggested park stops a replay's message that a discard has left", async () => {
+  const { run, workAll, pass, api, clock } = await aParkedReceipt();
+  api.recover();
+  await run(REPLAY);
+  await workAll();
+  clock.advance(1000);
+  await run(DISCARD);
+
+  await run('events park ledger a1 --messages --reason TEXT --yes');
+  await pass(10);
+
+  expect(api.sent).toEqual([]);
+});
+
+it('a replay restores a message that was discarded by mistake', async () => {
+  const { run, pass, api, clock } = await aParkedReceipt();
+  api.recover();
+  await run(DISCARD);
+  clock.advance(1000);
+
+  await run(REPLAY);
+  await pass(1);
+
+  expect(api.sent).toEqual(['ledger#a1#1']);
+});
+
+describe('a park and a redrive of a discarded message', () => {
+  const CLEAR = 'inbox clear outbox: ledger#a1#1 --reason mistake --yes';
+
+  async function aDiscardedReceipt() {
+    const m = await aParkedReceipt();
+    m.api.recover();
+    await m.run(DISCARD);
+    m.clock.advance(1000);
+    return {
+      ...m,
+      async parkAndRedrive() {
+        await m.run('events park ledger a1 --messages --reason wait --yes');
+        expect(await m.json('dlq redrive --queue outbox --all')).toMatchObject([{ kind: 'redriven' }]);
+        await m.pass(10);
+      },
+      withStatus: (status: string) => m.json(`events list --message-status ${status}`),
+    };
+  }
+
+  it('leave it cleared after `inbox clear`, which says that only a replay sends it', async () => {
+    const { run, parkAndRedrive, withStatus, json, pass, api } = await aDiscardedReceipt();
+    const { notes, printed } = await run(CLEAR);
+
+    await parkAndRedrive();
+
+    expect(await withStatus('cleared')).toHaveLength(1);
+    expect(await json('inbox list --status failed')).toEqual([]);
+    expect(notes).toContain('Clearing does not send it again');
+    expect(printed).toContain('To redeliver it: replay its event');
+    await run(REPLAY);
+    await pass(1);
+    expect(api.sent).toEqual(['ledger#a1#1']);
+  });
+
+  it('leave it discarded after a replay that omits it', async () => {
+    const { run, release, workAll, parkAndRedrive, withStatus } = await aDiscardedReceipt();
+    release('silent', { on: { paid: async () => {} } });
+    await run(REPLAY);
+    await workAll();
+
+    await parkAndRedrive();
+
+    expect(await withStatus('discarded')).toHaveLength(1);
+  });
+
+  it("let a replay's copy run", async () => {
+    const { run, workAll, parkAndRedrive, api } = await aDiscardedReceipt();
+    await run(REPLAY);
+    await workAll();
+
+    await parkAndRedrive();
+
+    expect(api.sent).toEqual(['ledger#a1#1']);
+  });
+});
+
+it('a discard with --possibly-applied needs no access to the inbox', async () => {
+  const { run, stage, inQueue } = await aParkedReceipt();
+  stage.intercept(() => ({ before: Object.assign(new Error('denied'), { name: 'AccessDeniedException' }) }));
+
+  const { code, notes } = await run(`${DISCARD} --possibly-applied`);
+
+  expect([code, inQueue('outboxDlq'), notes]).toEqual([0, [], expect.stringContaining('were not stopped')]);
+});

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { plus, seconds, toIso } from '../../../../../lambda/core/time.ts';
+import { UserError } from '../../../../../lambda/core/user-error.ts';
+import { aBadRelease } from '../../../history/a-bad-release.ts';
+
+const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
+const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
+
+describe('the preview of a repair or replay', () => {
+  it.each(['events repair tenfold --yes', 'events replay --source ledger --reason again --yes'])(
+    'of %s shows that a typed minute reaches past the fix',
+    async (command) => {
+      const h = await aBadRelease();
+      const minute = toIso(h.clock.now()).slice(0, 16);
+      const at = (second: number) => `${minute}:0${second}.000Z`;
+      h.clock.advance(seconds(120));
+
+      const { code, notes } = await h.run(`${command} --applied-after ${at(2)} --applied-before ${minute} --limit 1`);
+
+      expect(code).toBe(0);
+      expect(notes.split('\n')).toEqual(
+        expect.arrayContaining([
+          `Period (UTC, inclusive): applied from ${at(2)} to ${minute}:59.999Z, received at any time.`,
+          `  release bad, paid: 2 events, applied from ${at(2)} to ${at(3)}`,
+          `  release fixed (deployed), paid: 1 event, applied from ${at(4)} to ${at(4)}`,
+        ]),
+      );
+    },
+  );
+
+  it('warns before it asks to repair events of the deployed release, and only then', async () => {
+    const h = await aBadRelease();
+
+    const { notes } = await h.run('events repair tenfold --release fixed');
+
+    expect(notes).toMatch(/Warning: the deployed release applied 1 event .*Repair 1 event\?/s);
+    expect((await h.run(REPAIR)).notes).not.toContain('Warning');
+  });
+
+  it('continues if the deployed release cannot be read', async () => {
+    const h = await aBadRelease();
+    h.inspection.workEnvironment = () => Promise.reject(new UserError('Access denied'));
+
+    const { code, notes } = await h.run(REPAIR);
+
+    expect([code, notes]).toEqual([0, expect.stringContaining('The deployed release is unknown')]);
+  });
+
+  it('counts events as done, unfinished or not checked', async () => {
+    const h = await aBadRelease();
+    const summary = async (line: string) => /^Before this run: (.*)\.$/m.exec((await h.run(line)).notes)?.[1];
+
+    expect(await summary(`${REPAIR} --limit 1`)).toBe('0 done, 2 unfinished, 0 not checked');
+    await h.workAll();
+    expect(await summary(REPAIR)).toBe('1 done, 1 unfinished, 0 not checked');
+    await h.workAll();
+    expect(await summary(REPLAY)).toBe('0 done, 0 unfinished, 0 not checked, 2 left out');
+    await h.passDays(15);
+    expect(await summary(REPAIR)).toBe('2 done, 0 unfinished, 2 not checked');
+  });
+
+  it.each(['release', 'period'])('counts the events that a replay by %s has applied again as done', async (by) => {
+    const h = await aBadRelease();
+    const [after, before] = [2000, 1000].map((ago) => toIso(plus(h.clock.now(), -ago)));
+    const filter = by === 'release' ? '--release bad' : `--applied-after ${after} --applied-before ${before}`;
+    const line = `events replay --source ledger ${filter} --reason again --yes`;
+    await h.run('events replay before --reason unrelated --yes');
+    await h.run(`${line} --limit 1`);
+    await h.workAll();
+
+    const second = await h.run(line);
+    await h.workAll();
+    const third = await h.run(line);
+
+    expect(second.notes).toContain('Before this run: 1 done, 1 unfinished, 0 not checked.');
+    expect(third.notes).toContain('Before this run: 2 done, 0 unfinished, 0 not checked.');
+    expect(third.notes).not.toMatch(/Nothing matches|No event/);
+    expect([third.code, third.printed, await h.balances()]).toEqual([0, [], { before: 2, b1: 11, b2: 11, after: 1 }]);
+    expect((await h.run(`events repair tenfold ${filter} --yes`)).notes).toContain('0 done, 0 unfinished');
+  });
+
+  it('names the releases that exist if the only selected events are those that it could not check', async () => {
+    const h = await aBadRelease();
+    await h.passDays(15);
+    await h.pay('new');
+
+    expect((await h.run('events repair tenfold --release fix --yes')).notes).toContain('  release: fixed (1)');
+  });
+});

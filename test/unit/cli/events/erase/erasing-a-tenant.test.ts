@@ -1,0 +1,130 @@
+import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
+import { describe, expect, it } from 'vitest';
+import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
+import { TABLES } from '../../../../support/config.ts';
+import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
+import { noise } from '../../../history/a-history.ts';
+import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
+import { SHOP } from '../../../receive/a-receiver.ts';
+
+const ERASE = 'events erase --tenant acme --inbox --reason closed';
+
+describe('events erase --tenant', () => {
+  const large = { note: noise(400_000) };
+
+  it.each([
+    ['a small body', paid('1001'), {}],
+    ['a body in S3', paid('1001', large), {}],
+    ['a batch', [paid('1001'), paid('1002')], { batch: '$' } as const],
+    ['a batch in S3', [paid('1001', large), paid('1002')], { batch: '$' } as const],
+  ])('erases one tenant and its repairs, and leaves the other with the same payload: %s', async (_name, body, more) => {
+    const h = await aTenantLedger();
+    h.release('first', { provider: hmac({ ...SHOP, ...more }), repairs: { fix: { paid: book(1) } } });
+    await h.postBoth(body);
+    await h.workAll();
+    await h.run('events repair fix --release first --yes');
+    await h.pass(1);
+    const other = await h.itemsOf('acme2');
+
+    const { code } = await h.run(`${ERASE} --yes`);
+
+    const payloads = (await h.json('events list --tenant acme')).map(({ payload }) => payload);
+    expect([code, payloads]).toEqual([0, Array(Array.isArray(body) ? 4 : 2).fill('erased')]);
+    expect(JSON.stringify(await h.itemsOf('acme'))).not.toContain('cus_7');
+    expect(await h.itemsOf('acme2')).toEqual(other);
+    for (const source of ['ledger/acme2', 'repair:fix:ledger/acme2'])
+      expect((await h.run(`events show ${source} 1001 --body`)).body === JSON.stringify(body)).toBe(true);
+  });
+
+  it("erases one event's repairs with it, and not the other tenant's", async () => {
+    const h = await aTenantLedger();
+    h.release('first', { repairs: { fix: { paid: book(1) } } });
+    await h.postBoth(paid('1001'));
+    await h.run('events repair fix --release first --yes');
+
+    const { printed } = await h.run('events erase 1001 --tenant acme --reason closed --yes');
+
+    expect(printed).toEqual(['repair:fix:ledger/acme 1001  erased', 'ledger/acme 1001  erased']);
+  });
+
+  it('names what is unfinished before it asks, with commands that stop and delete only that', async () => {
+    const h = await aTenantLedger();
+    await h.postBoth(paid('1001'));
+    h.release('down', { on: { paid: failing } });
+    await h.postBoth(paid('1002'));
+
+    const { notes } = await h.run(ERASE);
+    await h.runSuggested(notes.match(/(First, stop|Then delete) it with.*/g)?.join('\n') ?? '');
+    const erased = await h.run(`${ERASE} --yes`);
+    h.release('up');
+    await h.pass(30);
+
+    expect(notes).toMatch(/failed +ledger\/acme 1002\n[\s\S]*emitted +ledger\/acme#1001#1/);
+    expect([erased.code, erased.notes]).toEqual([0, expect.not.stringMatching(/Not (applied|consumed) yet/)]);
+    expect(notes).not.toContain('acme2');
+    expect(h.api.sent).toEqual(['ledger/acme2#1001#1', 'ledger/acme2#1002#1']);
+  });
+
+  it.each([0, 1000])('stops and deletes a message that was redriven %i ms earlier', async (elapsed) => {
+    const h = await aTenantLedger();
+    h.api.fail(() => new Permanent('the mailbox is full'));
+    await h.payFor('acme', '1001');
+    await h.consume();
+    h.api.recover();
+    await h.run('dlq redrive --queue outbox --all');
+    h.clock.advance(elapsed);
+
+    await h.run('events park --messages --tenant acme --reason closed --yes');
+    await h.run('dlq discard --queue outbox --tenant acme --stop-replays --reason closed --yes');
+    const { code } = await h.run(`${ERASE} --yes`);
+    await h.pass(10);
+
+    expect([code, h.api.sent, h.inQueue('outbox'), h.inQueue('outboxDlq')]).toEqual([0, [], [], []]);
+  });
+
+  it('ends with three commands, however many messages it leaves', async () => {
+    const h = await aTenantLedger();
+    for (const id of ['1', '2', '3', '4']) await h.postBoth(paid(id));
+
+    const { notes } = await h.run(`${ERASE} --yes`);
+    const after = notes.slice(notes.indexOf('4 events erased'));
+    await h.runSuggested(after);
+    await h.pass(1);
+
+    expect(after.match(/npx oncehook .* --tenant acme /g)).toHaveLength(3);
+    expect(h.api.sent.map((id) => id.split('#')[0])).toEqual(Array(4).fill('ledger/acme2'));
+  });
+
+  it('names a failing event that history lacks, and a failing message whose event has expired', async () => {
+    const h = await aTenantLedger();
+    h.api.fail();
+    await h.payFor('acme', 'old');
+    await h.consume();
+    for (const TableName of [TABLES.inbox, HISTORY_CONFIG.table])
+      await h.stage.client.send(new DeleteItemCommand({ TableName, Key: { id: { S: 'ledger/acme#old' } } }));
+    h.release('down', { on: { paid: failing }, history: false });
+    await h.payFor('acme', 'unrecorded');
+
+    const { code, notes } = await h.run(`${ERASE} --yes`);
+
+    expect(notes).toMatch(/failed +ledger\/acme unrecorded\n[\s\S]*failed +ledger\/acme#old#1/);
+    expect([code, notes]).toEqual([2, expect.stringContaining('Not erased: 2 inbox rows')]);
+  });
+
+  it('keeps a tag in the suggested commands, so that they do not stop the whole tenant', async () => {
+    const h = await aTenantLedger();
+    await h.postBoth(paid('1001'));
+
+    expect((await h.run(`${ERASE} --tag cus_7`)).notes).toContain('events park --messages --tenant acme --tag cus_7 ');
+  });
+
+  it('says that a mistyped tenant matches nothing, and names no other tenant', async () => {
+    const h = await aTenantLedger();
+    await h.payFor('acme2', '1001');
+
+    const { notes } = await h.run(`${ERASE} --yes`);
+
+    expect(notes).toMatch(/Nothing matches this tenant\.\n0 events to erase/);
+    expect(notes).not.toContain('acme2');
+  });
+});

@@ -1,0 +1,296 @@
+import { describe, expect, it } from 'vitest';
+import { type Handler, Permanent } from '../../../../../lambda/oncehook.ts';
+import { aMailer, mail } from '../../../history/a-mailer.ts';
+
+/** The receipts of `a1` for `cus_a` and `b1` for `cus_b` have ended with this error. */
+async function failedReceipts(error: Error = new Error('503')) {
+  const m = await aMailer();
+  m.api.fail(() => error);
+  await m.payAs('cus_a', 'a1');
+  await m.payAs('cus_b', 'b1');
+  await m.consume();
+  return m;
+}
+
+describe('events erase', () => {
+  it('names a waiting message before it asks, with the command that stops it', async () => {
+    const { run } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --reason request');
+
+    expect(notes).toMatch(/Not consumed yet: 1 outbox message.*\n +failed +ledger#a1#1 \(receipt\)\n/);
+    expect(notes).toMatch(/npx oncehook events park --messages --tag cus_a --stack [\s\S]*Permanently erase/);
+  });
+
+  it('keeps its exit code, and names the message again when it is repeated', async () => {
+    const { run } = await failedReceipts();
+
+    for (const count of ['1 event', '0 events']) {
+      const { code, notes } = await run('events erase a1 --reason request --yes');
+      expect([code, notes]).toEqual([0, expect.stringMatching(new RegExp(`${count} to erase[^]*ledger#a1#1`))]);
+    }
+  });
+
+  it('ends with commands that still stop a message after its tag has been erased', async () => {
+    const { run, api, pass, services } = await failedReceipts();
+    const lastError = async () => (await services.inbox.read('outbox:#ledger#a1#1'))?.row.lastError?.message;
+    expect(await lastError()).toBe('503');
+
+    const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
+    const after = notes.slice(notes.indexOf('1 event erased'));
+    for (const [, command] of after.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
+    api.recover();
+    await pass(10);
+
+    expect(api.sent).toEqual(['ledger#b1#1']);
+    expect(await lastError()).toBe('erased');
+  });
+
+  it('ends with three commands, however many messages are left', async () => {
+    const { run, api, pass, payAs, consume } = await failedReceipts();
+    await payAs('cus_a', 'x'.repeat(250));
+    await consume();
+    await payAs('cus_a', 'a3');
+
+    const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
+    const codes: unknown[] = [];
+    for (const [, command] of notes.slice(notes.indexOf('3 events erased')).matchAll(/npx oncehook (.*)/g))
+      codes.push((await run(`${command} --yes`)).code);
+    api.recover();
+    await pass(10);
+
+    expect([codes, api.sent]).toEqual([[0, 0, 0], ['ledger#b1#1']]);
+  });
+
+  it('suggests one command that deletes the parked events which --yes erases', async () => {
+    const { run, release, deliver, parked } = await aMailer();
+    release('good', { on: { broken: () => Promise.reject(new Permanent('no plan')) } });
+    for (const id of ['e1', 'e2']) await deliver(id, 'broken', {}, 'ledger');
+
+    const { notes } = await run('events erase --tag cus_7 --reason request --yes');
+    const { code } = await run(`${/npx oncehook (dlq discard .*)/.exec(notes)?.[1]} --yes`);
+
+    expect([code, parked()]).toEqual([0, []]);
+  });
+
+  it('suggests no command with the tag that --yes is about to erase', async () => {
+    const { run } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --reason request --yes');
+
+    expect(notes).toContain('Not consumed yet: 1 outbox message');
+    expect(notes).not.toMatch(/npx oncehook .*--tag/);
+  });
+
+  it('does not suggest parking an event whose payload --yes is about to erase', async () => {
+    const { run, deliver } = await aMailer();
+    await deliver('q1', 'paid', {}, 'queued');
+
+    const { notes } = await run('events erase --tag cus_7 --reason request --yes');
+
+    expect(notes).toContain('An erased event cannot be parked');
+    expect(notes).not.toContain('npx oncehook events park');
+  });
+
+  it("suggests commands that delete all of a tag's parked events", async () => {
+    const { run, release, deliver, parked } = await aMailer();
+    release('good', { on: { broken: () => Promise.reject(new Permanent('no plan')) } });
+    for (const id of ['e1', 'e2']) await deliver(id, 'broken', {}, 'ledger');
+
+    const { notes } = await run('events erase --tag cus_7 --reason request');
+    for (const [, command] of notes.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
+
+    expect(parked()).toEqual([]);
+  });
+
+  it('suggests a discard that names the skipped park if the message is still waiting', async () => {
+    const { run } = await failedReceipts();
+
+    const { code, notes } = await run('dlq discard --queue outbox --id ledger#a1#1 --reason request --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('npx oncehook events park ledger a1 --messages ')]);
+  });
+
+  it('says before it asks that --inbox cannot be added to a tag afterward', async () => {
+    const { run } = await failedReceipts();
+
+    expect((await run('events erase --tag cus_a --reason request')).notes).toContain('--inbox. Add it now');
+    expect((await run('events erase a1 --reason request')).notes).not.toContain('Add it now');
+  });
+
+  it('says that it cannot stop outbound webhooks', async () => {
+    const { run, pay, deployment } = await aMailer();
+    Object.assign(deployment, { hasDeliveries: true });
+    await pay('e1');
+
+    expect((await run('events erase e1 --reason request')).notes).toMatch(/cannot be stopped, because .*webhooks/);
+  });
+
+  it('names an ignored event that a backfill may have queued, but not one without a handler', async () => {
+    const { run, deliver, release } = await aMailer();
+    await deliver('e1', 'new', {}, 'ledger');
+    await deliver('e2', 'other', {}, 'ledger');
+    release('next', { on: { new: mail('welcome') } });
+    await run('events backfill --yes');
+
+    const { code, notes } = await run('events erase --tag cus_7 --reason request --yes');
+
+    expect([code, notes]).toEqual([
+      0,
+      expect.stringMatching(/backfill: 1 event.*\n +ignored +ledger e1\n2 events erased/),
+    ]);
+  });
+
+  it('names a queued event, which events park says that it could not stop', async () => {
+    const { run, deliver } = await aMailer();
+    await deliver('q1', 'paid', {}, 'queued');
+
+    expect(await run('events park --tag cus_7')).toMatchObject({
+      code: 0,
+      notes: expect.stringContaining('Not stopped: 1 event in the queue'),
+    });
+    expect((await run('events erase --tag cus_7 --reason request')).notes).toMatch(
+      /yet: 1 event.*\n +queued +queued q1/,
+    );
+  });
+});
+
+it.each(['ledger#a1#1', 'ledger ledger#a1#1'])('events park --messages %s names the event to pass', async (name) => {
+  const { run } = await failedReceipts();
+
+  const { code, notes } = await run(`events park --messages ${name} --yes`);
+
+  expect([code, notes]).toEqual([1, expect.stringContaining('outbox message. Pass its event instead: ledger a1')]);
+});
+
+describe('events park with several IDs', () => {
+  it('parks each named event once', async () => {
+    const { run, release, deliver, parked, workAll } = await aMailer();
+    release('good', { on: { broken: () => Promise.reject(new Error('down')) } });
+    for (const id of ['e1', 'e2', 'e3']) await deliver(id, 'broken', {}, 'ledger');
+    await workAll();
+
+    const { code, printed } = await run('events park ledger e1 e2 e1 --yes');
+
+    expect([code, printed.length, parked().length]).toEqual([0, 2, 2]);
+  });
+
+  it('changes nothing if one of the events is unknown', async () => {
+    const { run, json } = await failedReceipts();
+
+    expect((await run('events park --messages ledger a1 typo --yes')).code).toBe(1);
+    expect(await json('dlq list --queue outbox')).toEqual([]);
+  });
+});
+
+describe('dlq discard --ids', () => {
+  const DISCARD = 'dlq discard --queue outbox --reason request --yes';
+
+  it('takes only full IDs, and exits with 2 after naming those that it did not find', async () => {
+    const { run, inQueue } = await failedReceipts(new Permanent('no'));
+
+    const { code, notes } = await run(`${DISCARD} --ids ledger#a1#1 b1 ledger#b1`);
+
+    expect([code, inQueue('outboxDlq')]).toEqual([2, ['ledger#b1#1']]);
+    expect(notes).toMatch(/Not found in the DLQ: b1\n *Not found in the DLQ: ledger#b1/);
+  });
+
+  it.each(['--all', '--id a1', '--max 1'])('is rejected with %s', async (flag) => {
+    const { run, inQueue } = await failedReceipts(new Permanent('no'));
+
+    const { code } = await run(`${DISCARD} ${flag} --ids ledger#a1#1`);
+
+    expect([code, inQueue('outboxDlq').length]).toEqual([1, 2]);
+  });
+});
+
+describe('events erase --inbox', () => {
+  const broken: Handler = async (_event, work) => {
+    await work.step('contact', async () => 'jo@example.com');
+    throw new Permanent('no plan');
+  };
+
+  async function aParkedEvent() {
+    const m = await aMailer();
+    m.release('good', { on: { paid: mail('receipt'), broken } });
+    await m.deliver('e1', 'broken', {}, 'ledger');
+    return { ...m, steps: async () => Object.keys((await m.services.inbox.read('ledger#e1'))?.row.steps ?? {}) };
+  }
+
+  it('erases the result of an event that was erased without the flag', async () => {
+    const { run, json } = await failedReceipts();
+    await run('events erase a1 --reason request --yes');
+    expect(await json('events show a1')).toMatchObject([{ result: { email: 'cus_a@example.com' } }]);
+
+    await run('events erase a1 --inbox --reason request --yes');
+
+    expect(await json('events show a1')).toMatchObject([{ status: 'processed', result: null }]);
+  });
+
+  it('is one command for all events whose tag was erased without the flag', async () => {
+    const { run, json, payAs } = await aMailer();
+    for (const id of ['a1', 'a2', 'a3']) await payAs('cus_a', id);
+    await payAs('cus_b', 'b1');
+
+    const { notes } = await run('events erase --tag cus_a --reason request --yes');
+    const commands = [...notes.matchAll(/npx oncehook (events erase .*)/g)];
+    for (const [, command] of commands) await run(`${command} --yes`);
+
+    const shown = await Promise.all(['a1', 'a2', 'a3', 'b1'].map((id) => json(`events show ${id}`)));
+    expect(commands).toHaveLength(1);
+    expect(shown.flat()).toMatchObject(
+      [null, null, null, { email: 'cus_b@example.com' }].map((result) => ({ result })),
+    );
+  });
+
+  it('is suggested after the commands that finish the messages, so that their errors are erased too', async () => {
+    const { run, services } = await failedReceipts();
+
+    const { notes } = await run('events erase --tag cus_a --reason request --yes');
+    const after = notes.slice(notes.indexOf('1 event erased'));
+    for (const [, command] of after.matchAll(/npx oncehook (.*)/g)) await run(`${command} --yes`);
+
+    const row = (await services.inbox.read('outbox:#ledger#a1#1'))?.row;
+    expect(row?.lastError?.message).toBe('erased');
+  });
+
+  it('erases none of several events if one of them is unknown', async () => {
+    const { run, json } = await failedReceipts();
+
+    const { code, notes } = await run('events erase ledger a1 nope --inbox --reason request --yes');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('"nope" was not found')]);
+    expect(await json('events show a1')).toMatchObject([{ payload: 'stored' }]);
+  });
+
+  it('keeps the steps of an event that can still be redriven, and exits with 2', async () => {
+    const { run, steps } = await aParkedEvent();
+
+    const { code, notes } = await run('events erase e1 --inbox --reason request --yes');
+
+    expect([code, notes, await steps()]).toEqual([2, expect.stringContaining('Not erased: 1 inbox row'), ['contact']]);
+  });
+
+  it('erases the last error of a cleared event, and says that a resend would apply it', async () => {
+    const { run, release, pay, services } = await aMailer();
+    release('down', { on: { paid: () => Promise.reject(new Error('no jo@example.com')) }, onFailure: 'ask-provider' });
+    await pay('e1');
+    await run('inbox clear ledger e1 --reason mistake --yes');
+
+    const { code, notes } = await run('events erase e1 --inbox --reason request --yes');
+
+    expect([code, notes]).toEqual([0, expect.stringMatching(/Cleared: 1 event.*\n +cleared +ledger e1\n/)]);
+    expect(JSON.stringify(await services.inbox.read('ledger#e1'))).not.toContain('jo@example.com');
+  });
+
+  it('keeps the steps of an event that was attempted again after its row was read', async () => {
+    const { services, deliver, steps } = await aParkedEvent();
+    const seen = await services.inbox.read('ledger#e1');
+    await deliver('e1', 'broken', {}, 'ledger');
+
+    expect([seen && (await services.inbox.eraseResults(seen)), await steps()]).toEqual([false, ['contact']]);
+
+    const current = await services.inbox.read('ledger#e1');
+    expect([current && (await services.inbox.eraseResults(current)), await steps()]).toEqual([true, []]);
+  });
+});

@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import { hours } from '../../../../../lambda/core/time.ts';
+import { aHistory, HISTORY_QUEUE, isHistoryCall, noise } from '../../../history/a-history.ts';
+
+const ERASE = 'events erase --reason request --yes';
+const PERSONAL_DATA = /"payload"|"envelope"|cus_7|ledger/;
+
+describe('events erase', () => {
+  it('removes payloads, errors and tags, which retries do not restore, and keeps the inbox', async () => {
+    const h = await aHistory();
+    for (const type of ['paid', 'failing', 'new'])
+      await h.deliver(type, type, { text: noise(type === 'new' ? 30_000 : 9) });
+    const inbox = await h.stage.items('inbox');
+
+    expect((await h.run(`${ERASE} --tag cus_7`)).printed).toHaveLength(3);
+    expect(await h.stage.items('inbox')).toEqual(inbox);
+    for (const type of ['paid', 'failing', 'new']) await h.deliver(type, type);
+
+    expect(JSON.stringify(await h.items())).not.toMatch(PERSONAL_DATA);
+    expect([h.stored.size, await h.effects()]).toEqual([0, 1]);
+    expect((await h.run('events export shop paid')).notes).toContain('was erased');
+  });
+
+  it('erases all 100 events of a tag, although their payloads exceed 1 MB', async () => {
+    const h = await aHistory();
+    for (let n = 0; n < 100; n += 1) await h.deliver(`e${n}`, 'paid', { text: noise(14_000) });
+
+    expect((await h.run(`${ERASE} --tag cus_7`)).printed).toHaveLength(100);
+  });
+
+  it('is not undone by a history write that is still queued', async () => {
+    const h = await aHistory();
+    h.setOutage(true);
+    await h.deliver('e1', 'failing');
+    h.setOutage(false);
+
+    await h.run(`${ERASE} shop e1`);
+    await h.workAll(HISTORY_QUEUE);
+
+    expect(JSON.stringify(await h.items())).not.toMatch(PERSONAL_DATA);
+  });
+
+  it('is not undone by a worker that read the record before the erasure', async () => {
+    const h = await aHistory();
+    await h.deliver('e1', 'failing');
+    h.clock.advance(hours(1));
+    h.stage.intercept((call) => {
+      if (!isHistoryCall(call) || call.name !== 'UpdateItemCommand') return undefined;
+      h.stage.intercept(undefined);
+      return { wait: h.run(`${ERASE} shop e1`).then(() => {}) };
+    });
+
+    await h.work();
+
+    expect(JSON.stringify(await h.items())).not.toMatch(PERSONAL_DATA);
+  });
+
+  const BATCH = ['cus_7', 'cus_8'].map((customer, n) => ({ id: `e${n}`, type: 'paid', customer }));
+
+  it('erases the rest of a batch only with --whole-batch', async () => {
+    const h = await aHistory();
+    await h.deliverBatch(BATCH);
+
+    expect(await h.run(`${ERASE} --tag cus_7`)).toMatchObject({ code: 1, printed: [] });
+    expect((await h.run(`${ERASE} --tag cus_7 --whole-batch`)).printed).toHaveLength(2);
+    expect(JSON.stringify(await h.items())).not.toMatch(PERSONAL_DATA);
+  });
+
+  it("does not let another entry's queued write restore the body of a batch", async () => {
+    const h = await aHistory();
+    h.setOutage(true);
+    await h.deliverBatch(BATCH);
+    h.setOutage(false);
+    await h.work();
+
+    await h.run(`${ERASE} --tag cus_7`);
+    await h.workAll(HISTORY_QUEUE);
+
+    expect(JSON.stringify(await h.items())).not.toMatch(PERSONAL_DATA);
+  });
+});

@@ -1,0 +1,166 @@
+import { PutItemCommand } from '@aws-sdk/client-dynamodb';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { IndexEntry, OperatorHistory } from '../../../../../cli/aws/operator-history.ts';
+import { REFRESH_HEADER } from '../../../../../cli/base/views.ts';
+import { listen } from '../../../../../cli/console/server/listen.ts';
+import { requireHistory } from '../../../../../cli/records/event-services.ts';
+import { listEvents, listParked } from '../../../../../cli/records/list-events.ts';
+import { type HistoryRecord, newRecord } from '../../../../../lambda/core/history/history-record.ts';
+import { indexKeysOf, timelineOf } from '../../../../../lambda/core/history/timeline.ts';
+import { days } from '../../../../../lambda/core/time.ts';
+import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
+import { aHistory, isHistoryCall, noise } from '../../../history/a-history.ts';
+
+type Scene = Awaited<ReturnType<typeof aHistory>>;
+
+/** Adds queued records to the table's responses, because writing 100,000 items would take too long. */
+function addBacklog(h: Scene, count: number, isLegacy: boolean): OperatorHistory {
+  const { history } = requireHistory(h.services);
+  const receivedAt = h.clock.now();
+  const queued: HistoryRecord = { ...newRecord('', { types: ['paid'], receivedAt }, 'forever'), state: 'queued' };
+  const entries = Array.from({ length: count }, (_, n) => {
+    const key = `queued#backlog-${n}`;
+    return { key, ...indexKeysOf(isLegacy ? 'unfinished' : timelineOf(queued), key, receivedAt + n + 1, undefined) };
+  });
+  const partitions = Map.groupBy(entries, ({ partition }) => partition);
+  const extended: OperatorHistory = {
+    ...history,
+    async query(query) {
+      const { partition, from = '0', to = 'z', newestFirst, limit } = query;
+      const added = partitions.get(partition)?.filter(({ position }) => position >= from && position <= to) ?? [];
+      const stored = await history.query(query);
+      const all: IndexEntry[] = newestFirst ? [...added.reverse(), ...stored] : [...stored, ...added];
+      return all.slice(0, limit);
+    },
+    async readMany(keys) {
+      const added = keys.filter((key) => key.includes('backlog')).map((key) => [key, { ...queued, key }] as const);
+      return new Map([...(await history.readMany(keys)), ...added]);
+    },
+  };
+  h.deployment.history = async () => extended;
+  return extended;
+}
+
+/** Release 0daabcc indexed queued and parked records together. */
+async function indexAsLegacy(h: Scene): Promise<void> {
+  for (const item of await h.items()) {
+    const timeline = { S: item['timeline']?.S?.replace(/^(queued|parked)/, 'unfinished') ?? '' };
+    await h.stage.client.send(new PutItemCommand({ TableName: HISTORY_CONFIG.table, Item: { ...item, timeline } }));
+  }
+}
+
+async function withParkedEvents(): Promise<Scene> {
+  const h = await aHistory();
+  await h.deliver('with-row', 'broken');
+  await h.deliver('without-row', 'new', {}, 'keeping');
+  await h.workAll();
+  return h;
+}
+
+async function counting<T>(h: Scene, read: () => Promise<T>): Promise<{ result: T; requests: number }> {
+  const before = h.stage.calls.length;
+  const result = await read();
+  return { result, requests: h.stage.calls.length - before };
+}
+
+it.each([
+  { isLegacy: false, view: 20, dlq: 26 },
+  { isLegacy: true, view: 74, dlq: 82 },
+])(
+  'lists parked events with the same number of requests beside 10,000 and 100,000 queued ones: %o',
+  async (expected) => {
+    const { isLegacy } = expected;
+    for (const count of [10_000, 100_000]) {
+      const h = await withParkedEvents();
+      await h.passDays(15);
+      if (isLegacy) await indexAsLegacy(h);
+      const history = addBacklog(h, count, isLegacy);
+
+      const view = await counting(h, () => listParked({ ...h.services, history }));
+      const dlq = await counting(h, () => h.json('dlq list'));
+
+      const events = [{ eventId: 'with-row' }, { eventId: 'without-row' }];
+      expect({ isLegacy, view: view.requests, dlq: dlq.requests }).toEqual(expected);
+      expect(view.result).toMatchObject({ events: events.toReversed(), isTruncated: isLegacy });
+      expect(dlq.result).toMatchObject(events);
+    }
+  },
+);
+
+it('the cleanup reindexes unfinished records that release 0daabcc wrote, without changing their contents', async () => {
+  const h = await withParkedEvents();
+  for (let n = 0; n < 60; n += 1) await h.deliver(`e${n}`, 'paid', {}, 'queued');
+  const contents = async () => (await h.items()).map(({ revision: _revision, ...item }) => item);
+  const current = await contents();
+  await indexAsLegacy(h);
+  expect(await h.json('events list --status queued --limit 99')).toHaveLength(60);
+  expect(await h.json('events list --status parked')).toHaveLength(2);
+
+  await h.cleanUp();
+
+  expect(await contents()).toEqual(current);
+});
+
+describe('listing events with the status filter "failed"', () => {
+  it('reads only the attention index when nothing has failed', async () => {
+    const h = await aHistory();
+    const history = addBacklog(h, 2000, false);
+
+    expect(await counting(h, () => listEvents({ ...h.services, history }, { status: 'failed' }))).toEqual({
+      result: { events: [], cursor: undefined },
+      requests: 8,
+    });
+  });
+
+  it('pages through the failed events even if 2,000 other events are unfinished', async () => {
+    const h = await aHistory();
+    for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'failing');
+    const services = { ...h.services, history: addBacklog(h, 2000, false) };
+
+    const { events, cursor } = await listEvents(services, { status: 'failed', limit: 2 });
+
+    expect(events).toMatchObject([{ eventId: 'e3' }, { eventId: 'e2' }]);
+    expect(await listEvents(services, { status: 'failed', cursor })).toMatchObject({
+      events: [{ eventId: 'e1' }],
+      cursor: undefined,
+    });
+  });
+
+  it("does not lengthen the console's refresh interval, unlike a filter that reaches the read limit", async () => {
+    const h = await aHistory();
+    addBacklog(h, 2000, false);
+    const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };
+    const connect = async () => ({ deployment: { ...h.deployment, isLocal: false }, monitoring });
+    const server = await listen(
+      { name: 'Shop', connect, canWrite: false, operator: '', clock: h.clock, emulator: undefined },
+      0,
+    );
+    onTestFinished(server.close);
+    const delayOf = async (query: string) =>
+      (await fetch(`${server.url}api/events?${query}`)).headers.get(REFRESH_HEADER);
+
+    expect([await delayOf('status=failed'), await delayOf('type=rare')]).toEqual([null, '60000']);
+  });
+
+  it.each([100, 101])('lists all of %i failed events', async (count) => {
+    const h = await aHistory();
+    for (let n = 0; n < count; n += 1) await h.deliver(`e${n}`, 'failing');
+
+    expect(await h.json('events list --status failed --limit 200')).toHaveLength(count);
+  });
+});
+
+it('the cleanup reports how overdue the deletion of stored bodies is, until it has caught up', async () => {
+  const h = await aHistory();
+  await h.deliver('e1', 'paid', { text: noise(30_000) });
+  h.clock.advance(days(33));
+
+  h.stage.intercept((call) =>
+    isHistoryCall(call) && call.name !== 'QueryCommand' ? { before: new Error('throttled') } : undefined,
+  );
+  await expect(h.cleanUp()).rejects.toThrow('throttled');
+  h.stage.intercept(undefined);
+  await h.passDays(0);
+
+  expect([h.overdue, h.stored.size]).toEqual([[days(2)], 0]);
+});
