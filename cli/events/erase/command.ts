@@ -1,72 +1,45 @@
+import type { Command } from 'commander';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { plural } from '../../base/printable.ts';
-import type { EventName } from '../../records/event-arguments.ts';
-import { type HistoryServices, openEventServices, requireHistory } from '../../records/event-services.ts';
-import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
-import { isOrdered } from '../../records/is-ordered.ts';
+import { type EventName, eventNamesOf, withEventListArguments } from '../../records/event-arguments.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, summaryOf } from '../../records/event-summary.ts';
 import { countOf } from '../../records/report.ts';
 import type { EventFilter } from '../../records/search-history.ts';
 import { indexedKeysOf } from '../../records/unfinished-messages.ts';
-import { type AuditOptions, auditInfoOf } from '../../toolkit/audit-options.ts';
+import { type AuditOptions, auditInfoOf, withAuditOptions } from '../../toolkit/audit-options.ts';
 import { preview } from '../../toolkit/bulk.ts';
 import { confirm } from '../../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
-import { deployedSources } from '../../toolkit/deployed-sources.ts';
-import { visibleWindow } from '../../toolkit/deployed-window.ts';
-import { openTarget, type TargetOptions } from '../../toolkit/options.ts';
 import { createTenantCounts } from '../../toolkit/tenant-counts.ts';
-import { backfillEvent, planBackfill } from '../backfill/backfill.ts';
-import {
-  actOnEvents,
-  type BulkOptions,
-  type BulkPlan,
-  previewAndRun,
-  previewLine,
-  selectionOf,
-} from '../shared/bulk.ts';
-import { type FilterOptions, filterOf, hasFilter } from '../shared/filter-options.ts';
+import { actOnEvents, previewLine } from '../shared/bulk.ts';
+import { EXIT_CODES, filteredCommand, openHistory } from '../shared/command-parts.ts';
+import { type FilterOptions, filterOf, hasFilter, statusOption } from '../shared/filter-options.ts';
 import { watchFilter } from '../shared/watch-filter.ts';
 import { eraseEvent, eraseInboxData, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import { noteInboxLeft, noteStillUnfinished, noteUnfinished } from './note-unfinished.ts';
 import { findAllNamed, findMatching, wholeTenantOf, withTheirRepairs } from './select-erasable.ts';
 
-export type BackfillOptions = FilterOptions & BulkOptions;
-
-export interface EraseOptions extends FilterOptions, AuditOptions {
+interface EraseOptions extends FilterOptions, AuditOptions {
   readonly wholeBatch?: true;
   readonly inbox?: true;
 }
 
-export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {
-  const { terminal } = context;
-  const services = await openHistory(options, context);
-  const { filter, explainNoMatch } = watchFilter(services, await filterOf(options, services, terminal), {
-    status: 'ignored',
-  });
-  const window = await visibleWindow(
-    services.deployment,
-    terminal,
-    'only the window at the time of receipt is checked',
-  );
-  const sources = await deployedSources(services.deployment);
-  const plan: BulkPlan<RecordedEvent> = {
-    verb: 'Backfill',
-    kind: 'queued',
-    selection: selectionOf(filter, (each) => planBackfill(services, each, window ?? 'forever')),
-    explainNoMatch,
-    act: async ({ record }) => ((await backfillEvent(services, record)) ? { key: record.key, ok: true } : undefined),
-    warning: {
-      appliesTo: ({ record }) => isOrdered(sources, splitKey(record.key).source, record.types),
-      describe: (count) =>
-        `order applies to ${countOf(count)}, which newer events of ANY type for the same resource will supersede. ` +
-        'If the new handler writes other fields, first give its order.resource a prefix of its own.',
-    },
-    missed: { why: 'No longer eligible', isExpected: true },
-  };
-  return previewAndRun(plan, options, context);
+export function addEraseCommand(events: Command, context: Context, end: (code: ExitCode) => void): void {
+  withAuditOptions(withEventListArguments(filteredCommand(events, 'erase')).addOption(statusOption()))
+    .summary('delete payloads, errors and tags from history')
+    .description(
+      'Permanently deletes the payload, errors, responses, effects and tags of the named events, or of all that match the filters.',
+    )
+    .option('--inbox', 'also erase results, steps and errors from the inbox rows of the events and their messages')
+    .option('--whole-batch', 'also erase the other events that arrived in the same batch')
+    .addHelpText('after', ERASE_HELP)
+    .action(async (first: string | undefined, ids: readonly string[], options: EraseOptions) =>
+      end(await erase(eventNamesOf(first, ids, options.tenant), options, context)),
+    );
 }
 
-export async function erase(names: readonly EventName[], options: EraseOptions, context: Context): Promise<ExitCode> {
+async function erase(names: readonly EventName[], options: EraseOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const [name] = names;
   const decision = auditInfoOf(options, context);
@@ -140,5 +113,14 @@ async function findFiltered(
   return found;
 }
 
-export const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
-  requireHistory(await openEventServices(await openTarget(options, context), context.clock));
+const ERASE_HELP = `
+An event's repairs are erased with it. The inbox row stays, so the event is still deduplicated. PostgreSQL
+records, queue messages and logs are not changed, and --tag misses events without that tag.
+Erasing stops nothing. The command names unfinished events and messages before it asks: park and discard those first.
+${EXIT_CODES}
+  2  interrupted, or --inbox left the row of an unfinished event or message
+
+Examples:
+  npx oncehook events erase stripe evt_1PqZ --reason 'contains a client secret'
+  npx oncehook events erase --tag cus_7 --inbox --reason 'deletion request 4711' --stack Webhooks
+  npx oncehook events erase --tenant acme --inbox --reason 'account closed' --stack Webhooks`;

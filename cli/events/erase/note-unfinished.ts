@@ -7,34 +7,18 @@ import { plural, printable, shellWord } from '../../base/printable.ts';
 import { type SourceFilter, sourceFlags } from '../../base/source-filter.ts';
 import { suggest } from '../../base/suggest.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
-import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from '../../records/event-summary.ts';
+import { type EventStatus, type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
 import { countOf, nameOf } from '../../records/report.ts';
-import { type EventFilter, searchHistory } from '../../records/search-history.ts';
+import type { EventFilter } from '../../records/search-history.ts';
 import { findMessagesOf, type UnfinishedMessage } from '../../records/unfinished-messages.ts';
 import { preview } from '../../toolkit/bulk.ts';
 import { findPossiblyBackfilled } from '../backfill/backfill.ts';
 import { readForNote } from '../waiting/select-messages.ts';
 import { wholeTenantOf } from './select-erasable.ts';
 
-/** An event in these statuses has not failed, so it cannot be parked. */
-const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
-const UNFINISHED: readonly EventStatus[] = [...UNPARKABLE, 'failed', 'parked'];
+const UNFINISHED: readonly EventStatus[] = ['queued', 'claimed', 'failed', 'parked'];
 
 const pronoun = ({ length }: readonly unknown[]): string => (length === 1 ? 'it' : 'them');
-
-/** Counts the events of a tag or tenant that `events park` cannot stop. For other filters, that would read every event. */
-export async function noteUnparkable(
-  services: HistoryServices,
-  filter: EventFilter,
-  terminal: Terminal,
-): Promise<void> {
-  if ((filter.tag ?? filter.tenant) === undefined) return;
-  let count = 0;
-  for await (const { events } of searchHistory(services, filter))
-    count += events.filter((event) => UNPARKABLE.includes(statusOf(event))).length;
-  if (count > 0)
-    terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
-}
 
 /**
  * Names the unfinished events and messages of an erasure, and returns the messages. It shows no error, which could quote erased data.

@@ -9,7 +9,7 @@ import { printable, shellWord } from '../../base/printable.ts';
 import { listParkedMessages, noteOtherQueues } from '../../dlq/parked-messages.ts';
 import { effectsAsLines, readEffects } from '../../records/effects.ts';
 import { type EventName, requireNamedEvent } from '../../records/event-arguments.ts';
-import { HISTORY_IS_OFF, openEventServices, requireHistory } from '../../records/event-services.ts';
+import { HISTORY_IS_OFF, openEventServices } from '../../records/event-services.ts';
 import { detailOf } from '../../records/event-summary.ts';
 import { type InspectedEvent, inspectEvent } from '../../records/inspect-event.ts';
 import { listEvents } from '../../records/list-events.ts';
@@ -28,6 +28,7 @@ import { newestFirst } from '../../records/shown-time.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../../toolkit/options.ts';
 import { writeBody } from '../../toolkit/write-body.ts';
+import { openHistory } from '../shared/command-parts.ts';
 import { type FilterOptions, filterOf } from '../shared/filter-options.ts';
 import { watchFilter } from '../shared/watch-filter.ts';
 import { noteFailingMessages } from '../waiting/select-messages.ts';
@@ -37,8 +38,8 @@ export interface ListOptions extends FilterOptions {
 }
 
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
-  const { terminal, clock } = context;
-  const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
+  const { terminal } = context;
+  const services = await openHistory(options, context);
   const given = await filterOf(options, services, terminal);
   const { filter, explainNoMatch } = watchFilter(services, given);
   let listed = 0;
@@ -114,8 +115,8 @@ export interface ExportOptions extends TargetOptions {
 }
 
 export async function exportEvent(name: EventName, options: ExportOptions, context: Context): Promise<ExitCode> {
-  const { terminal, clock } = context;
-  const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
+  const { terminal } = context;
+  const services = await openHistory(options, context);
   const stored = await requireStored(services, await requireNamedEvent(services, name));
   const { eventId, types, receivedAt } = stored;
   // A repair has no webhook URL, so it is exported as the event that it corrects.

@@ -1,5 +1,4 @@
-/** Runs `events repair`. */
-
+import { type Command, Option } from 'commander';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import { forTenant, tenantOfKey, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../../lambda/core/repair.ts';
@@ -16,6 +15,7 @@ import { countOf, nameOf } from '../../records/report.ts';
 import type { EventFilter } from '../../records/search-history.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
 import { NO_DEFINITIONS } from '../../toolkit/deployed-sources.ts';
+import { correctionCommand, EXIT_CODES, SELECTION } from '../correction/command-parts.ts';
 import { type CorrectionOptions, openCorrection, runCorrection } from '../correction/run-correction.ts';
 import { NO_PAYLOAD, requireApplicationFilter } from '../correction/select-applied.ts';
 import { type BulkPlan, selectionOf } from '../shared/bulk.ts';
@@ -25,12 +25,31 @@ import { selectNamed, selectRepairable } from './select-repairable.ts';
 import { isSettled } from './select-repaired.ts';
 import { canStopRepairs, everyTenant, requireNotStopped, resumeRepair, stopRepair } from './stop-repair.ts';
 
-export interface RepairOptions extends CorrectionOptions {
+interface RepairOptions extends CorrectionOptions {
   readonly stop?: true;
   readonly resume?: true;
 }
 
-export async function repair(
+export function addRepairCommand(events: Command, context: Context, end: (code: ExitCode) => void): void {
+  correctionCommand(events, 'repair')
+    .summary('correct events that were applied wrongly, once each')
+    .description(
+      "Queues one of a source's `repairs` for each selected event, oldest first. The events are not applied again.",
+    )
+    .argument('<name>', "the repair's key in `repairs`")
+    .argument('[ids...]', 'event IDs, to repair only those events')
+    .addOption(
+      new Option('--stop', 'park every repair of this name that has not started, for all tenants').conflicts('resume'),
+    )
+    .option('--resume', 'allow a stopped repair to run again')
+    .option('--yes', 'skip the confirmation')
+    .addHelpText('after', REPAIR_HELP)
+    .action(async (name: string, ids: string[], options: RepairOptions) =>
+      end(await repair(name, ids, options, context)),
+    );
+}
+
+async function repair(
   name: string,
   ids: readonly string[],
   options: RepairOptions,
@@ -160,3 +179,21 @@ async function findNamed(
   }
   return [...events.values()];
 }
+
+const REPAIR_HELP = `
+${SELECTION}
+Each event gets a repair once, even if you interrupt or repeat the command. To follow the repairs, list the events of
+the source repair:NAME:SOURCE. The command needs the policy in the stack output HistoryPayloadPolicyArn.
+
+Ctrl-C ends only the queueing. --stop also stops what is queued, but leaves the repairs that were applied. To undo those,
+run another repair with --source repair:OLD:SOURCE. It selects the events to which the repair OLD was applied.
+--release, --applied-after and --applied-before then refer to that repair, and the other filters to the event.
+With such a source, or with event IDs, you need no release or period.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events repair tenfold-credit --source stripe --release 3f9a1c --stack Webhooks
+  npx oncehook events list --source repair:tenfold-credit:stripe --status parked
+  npx oncehook events repair tenfold-credit evt_1PqZ evt_3TuB
+  npx oncehook events repair tenfold-credit --stop
+  npx oncehook events repair undo-tenfold --source repair:tenfold-credit:stripe`;

@@ -14,8 +14,8 @@ import { asJsonLine } from '../../records/report.ts';
 import { confirm } from '../../toolkit/confirm.ts';
 import type { Context } from '../../toolkit/context.ts';
 import { deployedSources } from '../../toolkit/deployed-sources.ts';
-import { openHistory } from '../erase/command.ts';
 import type { BulkOptions } from '../shared/bulk.ts';
+import { openHistory } from '../shared/command-parts.ts';
 import { describeProgress, readProgress } from './repair-progress.ts';
 
 /** The worker protocol from which the worker reads the switch. */

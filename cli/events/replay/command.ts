@@ -1,6 +1,4 @@
-/** `events repair` and `events replay`, the two ways to correct events that were applied wrongly. */
-
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { isRepairSource } from '../../../lambda/core/repair.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { printable } from '../../base/printable.ts';
@@ -23,46 +21,17 @@ import { type AuditOptions, auditInfoOf, withAuditOptions } from '../../toolkit/
 import { type AuditInfo, confirm } from '../../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
 import { deployedSources } from '../../toolkit/deployed-sources.ts';
-import { wholeNumber, withTargetOptions } from '../../toolkit/options.ts';
-import { DEFAULT_RATE } from '../../toolkit/pace.ts';
+import { correctionCommand, EXIT_CODES, SELECTION } from '../correction/command-parts.ts';
 import { type CorrectionOptions, openCorrection, runCorrection } from '../correction/run-correction.ts';
 import { requireApplicationFilter } from '../correction/select-applied.ts';
-import { openHistory } from '../erase/command.ts';
-import { type RepairOptions, repair } from '../repair/command.ts';
 import { selectionOf } from '../shared/bulk.ts';
-import { hasFilter, withApplicationOptions, withFilterOptions } from '../shared/filter-options.ts';
+import { openHistory } from '../shared/command-parts.ts';
+import { hasFilter } from '../shared/filter-options.ts';
 import { checkReplay, replayEvent, replaySelected } from './replay.ts';
 import { selectReplayable } from './select-replayable.ts';
 
-export function addCorrectionCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
-  const add = (name: string): Command =>
-    withApplicationOptions(withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')))
-      .addOption(
-        new Option('--status <status>', 'accepted as in `events list`; only processed events are selected').choices([
-          'processed',
-        ]),
-      )
-      .option('--limit <n>', 'maximum number of events', wholeNumber(1, 100_000_000))
-      .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE);
-
-  add('repair')
-    .summary('correct events that were applied wrongly, once each')
-    .description(
-      "Queues one of a source's `repairs` for each selected event, oldest first. The events are not applied again.",
-    )
-    .argument('<name>', "the repair's key in `repairs`")
-    .argument('[ids...]', 'event IDs, to repair only those events')
-    .addOption(
-      new Option('--stop', 'park every repair of this name that has not started, for all tenants').conflicts('resume'),
-    )
-    .option('--resume', 'allow a stopped repair to run again')
-    .option('--yes', 'skip the confirmation')
-    .addHelpText('after', REPAIR_HELP)
-    .action(async (name: string, ids: string[], options: RepairOptions) =>
-      end(await repair(name, ids, options, context)),
-    );
-
-  withAuditOptions(withOptionalEventArguments(add('replay')))
+export function addReplayCommand(events: Command, context: Context, end: (code: ExitCode) => void): void {
+  withAuditOptions(withOptionalEventArguments(correctionCommand(events, 'replay')))
     .summary('apply events again')
     .description(
       "Clears the inbox row of one event, or of each selected event, and queues its stored payload. The handler's writes are made again.",
@@ -136,33 +105,6 @@ async function replayOne(
   terminal.print(options.json === true ? asJsonLine(withTenantField(result)) : `${nameOf(stored)}  queued for replay`);
   return EXIT.done;
 }
-
-const SELECTION =
-  'Select events with --release, or with both --applied-after and --applied-before. Other filters narrow the selection.';
-
-const EXIT_CODES = `
-Exit codes:
-  0  success
-  1  error
-  2  interrupted, or some events could not be checked or queued`;
-
-const REPAIR_HELP = `
-${SELECTION}
-Each event gets a repair once, even if you interrupt or repeat the command. To follow the repairs, list the events of
-the source repair:NAME:SOURCE. The command needs the policy in the stack output HistoryPayloadPolicyArn.
-
-Ctrl-C ends only the queueing. --stop also stops what is queued, but leaves the repairs that were applied. To undo those,
-run another repair with --source repair:OLD:SOURCE. It selects the events to which the repair OLD was applied.
---release, --applied-after and --applied-before then refer to that repair, and the other filters to the event.
-With such a source, or with event IDs, you need no release or period.
-${EXIT_CODES}
-
-Examples:
-  npx oncehook events repair tenfold-credit --source stripe --release 3f9a1c --stack Webhooks
-  npx oncehook events list --source repair:tenfold-credit:stripe --status parked
-  npx oncehook events repair tenfold-credit evt_1PqZ evt_3TuB
-  npx oncehook events repair tenfold-credit --stop
-  npx oncehook events repair undo-tenfold --source repair:tenfold-credit:stripe`;
 
 const REPLAY_HELP = `
 A replay repeats every write. To correct wrong writes, use \`events repair\`. To hurry an event that is waiting for a

@@ -13,12 +13,12 @@ import { type EventServices, type HistoryServices, openEventServices } from '../
 import type { KnownEvent } from '../../records/event-summary.ts';
 import { requireAuditInfo } from '../../toolkit/confirm.ts';
 import type { Context, ExitCode } from '../../toolkit/context.ts';
-import { openTarget, wholeNumber, withTargetOptions } from '../../toolkit/options.ts';
+import { openTarget, wholeNumber } from '../../toolkit/options.ts';
 import { DEFAULT_RATE } from '../../toolkit/pace.ts';
-import { noteUnparkable } from '../erase/note-unfinished.ts';
 import { everyTenant } from '../repair/stop-repair.ts';
 import { type BulkOptions, type BulkPlan, type Candidate, previewAndRun, selectionOf } from '../shared/bulk.ts';
-import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from '../shared/filter-options.ts';
+import { filteredCommand, parseLimit } from '../shared/command-parts.ts';
+import { type FilterOptions, filterOf, hasFilter } from '../shared/filter-options.ts';
 import { watchFilter } from '../shared/watch-filter.ts';
 import {
   createParkMessage,
@@ -30,7 +30,7 @@ import {
 import { createPark, createRetry, openControl } from './control-waiting.ts';
 import { actOnMessages } from './message-commands.ts';
 import { noteLeftOut, type Subject, selectMessages } from './select-messages.ts';
-import { obstacleOf, selectWaiting } from './select-waiting.ts';
+import { noteUnparkable, obstacleOf, selectWaiting } from './select-waiting.ts';
 
 interface WaitingOptions extends FilterOptions, BulkOptions {
   readonly all?: true;
@@ -44,13 +44,13 @@ type Argument = string | undefined;
 /** Adds `events retry` and `events park`. */
 export function addWaitingCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
   const add = (name: string): Command =>
-    withEventListArguments(withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')))
+    withEventListArguments(filteredCommand(events, name))
       .addOption(
         new Option('--status <status>', 'accepted as in `events list`; only failed events wait').choices(['failed']),
       )
       .option('--all', 'all waiting events')
       .addOption(new Option('--messages', `${name} the events' unfinished outbox messages instead`).conflicts('status'))
-      .option('--limit <n>', 'maximum number of events or messages', wholeNumber(1, 100_000_000))
+      .option('--limit <n>', 'maximum number of events or messages', parseLimit)
       .option('--yes', 'skip the confirmation');
 
   add('retry')

@@ -1,12 +1,15 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
+
 import { LEGACY_TIMELINE } from '../../../lambda/core/history/timeline.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ifJson } from '../../base/invocation.ts';
+import type { Terminal } from '../../base/ports.ts';
 import { matchesSource } from '../../base/source-filter.ts';
 import { suggestRedrive } from '../../inbox/clear.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
-import { type KnownEvent, splitKey, statusOf, summaryOf } from '../../records/event-summary.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from '../../records/event-summary.ts';
 import { isOwnSource } from '../../records/find-event.ts';
+import { countOf } from '../../records/report.ts';
 import { type EventFilter, matches, searchHistory } from '../../records/search-history.ts';
 
 /**
@@ -68,4 +71,21 @@ export function obstacleOf(event: KnownEvent, use: 'preview' | 'result' = 'resul
   return event.record?.bodyHash === undefined || event.record.erased !== undefined
     ? 'history has no payload'
     : undefined;
+}
+
+/** An event in these statuses has not failed, so it cannot be parked. */
+const UNPARKABLE: readonly EventStatus[] = ['queued', 'claimed'];
+
+/** Counts the events of a tag or tenant that `events park` cannot stop. For other filters, that would read every event. */
+export async function noteUnparkable(
+  services: HistoryServices,
+  filter: EventFilter,
+  terminal: Terminal,
+): Promise<void> {
+  if ((filter.tag ?? filter.tenant) === undefined) return;
+  let count = 0;
+  for await (const { events } of searchHistory(services, filter))
+    count += events.filter((event) => UNPARKABLE.includes(statusOf(event))).length;
+  if (count > 0)
+    terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
 }

@@ -75,6 +75,13 @@ it('accepts an import from a lower layer, and rejects one from the same or a hig
   expect(accepted(pairs.map(asImport))).toEqual(downward.map(asImport));
 });
 
+it('accepts an import of a neighbor in events/, unless that is one of the commands that build on the others', () => {
+  const folders = readdirSync(join(root, 'cli/events')).filter((name) => !name.endsWith('.ts'));
+  const imports = folders.map((to): Import => ['events/new', pathBetween('events/new', `events/${to}`)]);
+
+  expect(accepted(imports)).toEqual(imports.filter(([, path]) => !/\/(erase|read|replay)\//.test(path)));
+});
+
 it('rejects every import of cli/ in a folder or file without a layer', () => {
   const imports = ['new', 'new.ts'].flatMap((from) => ALL.map((to): Import => [from, pathBetween(from, to)]));
 

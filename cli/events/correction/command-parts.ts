@@ -1,0 +1,25 @@
+/** The options and the help that `events repair` and `events replay` share. */
+import { type Command, Option } from 'commander';
+import { wholeNumber } from '../../toolkit/options.ts';
+import { DEFAULT_RATE } from '../../toolkit/pace.ts';
+import { filteredCommand, parseLimit } from '../shared/command-parts.ts';
+import { withApplicationOptions } from '../shared/filter-options.ts';
+
+export const correctionCommand = (events: Command, name: string): Command =>
+  withApplicationOptions(filteredCommand(events, name))
+    .addOption(
+      new Option('--status <status>', 'accepted as in `events list`; only processed events are selected').choices([
+        'processed',
+      ]),
+    )
+    .option('--limit <n>', 'maximum number of events', parseLimit)
+    .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE);
+
+export const SELECTION =
+  'Select events with --release, or with both --applied-after and --applied-before. Other filters narrow the selection.';
+
+export const EXIT_CODES = `
+Exit codes:
+  0  success
+  1  error
+  2  interrupted, or some events could not be checked or queued`;
