@@ -48,5 +48,9 @@ const toMessage = ({ id, topic, payload, createdAt, group }: PendingMessage, isF
   MessageAttributes: textAttributes({ id, topic, createdAt: toIso(createdAt), group, tenant: tenantOfKey(id) }),
   MessageGroupId: fairGroupOf(topic),
   // The values are hashed, because SQS limits these IDs to 128 characters from a restricted set.
-  ...(isFifo && { MessageDeduplicationId: sha256Hex(id), MessageGroupId: fifoGroupOf({ id, group }) }),
+  // A replay reuses `id`, so without `createdAt`, SQS would drop its copy for five minutes after the first.
+  ...(isFifo && {
+    MessageDeduplicationId: sha256Hex(`${createdAt}#${id}`),
+    MessageGroupId: fifoGroupOf({ id, group }),
+  }),
 });
