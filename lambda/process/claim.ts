@@ -27,7 +27,7 @@ import { allowsExtraAttempt, type ClaimVerdict, decideClaim, type MessageInfo } 
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
-import { decideMessage, type MessageCopy } from '../core/inbox/message-verdict.ts';
+import { decideMessage, type MessageCopy, stepsFor } from '../core/inbox/message-verdict.ts';
 import { notesOfClaim } from '../core/inbox/row-notes.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
@@ -232,7 +232,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin, releas
     // The extra attempt of `events retry` does not change the time of the next scheduled retry.
     ...(wanted.isExtra === true && { nextAttemptAt: row.nextAttemptAt, scheduledBy: row.scheduledBy }),
     receivedAt: row.receivedAt,
-    steps: row.steps,
+    steps: stepsFor(row, wanted.event.bodyHash),
     generation: generationOf(row),
     isNew: origin === 'new',
     isGranted: released?.isRetryRequested,

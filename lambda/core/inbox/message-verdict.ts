@@ -48,6 +48,19 @@ export const isDiscardedCopy = (row: InboxRow, copy: Pick<MessageCopy, 'createdA
   copy.createdAt <= (row.discardedUpTo ?? -1) && (row.discard?.isCurrent === true || row.bodyHash !== copy.bodyHash);
 
 /**
+ * The recorded steps that an attempt with this payload may use. A step from before the discard counts only for its own
+ * payload. Every other step is kept, or two waiting copies could repeat each other's calls.
+ */
+export const stepsFor = ({ steps, discardedUpTo }: InboxRow, bodyHash: string): InboxRow['steps'] =>
+  discardedUpTo === undefined
+    ? steps
+    : Object.fromEntries(
+        Object.entries(steps).filter(
+          ([, step]) => step.bodyHash === bodyHash || Date.parse(step.finishedAt) > discardedUpTo,
+        ),
+      );
+
+/**
  * Only a redrive or replay that follows an operator's park restarts the message. One that was already waiting is parked
  * again, because its dead letter may be gone. Any other copy is dropped if the dead letter has its payload.
  */

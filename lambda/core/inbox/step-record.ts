@@ -19,6 +19,8 @@ export interface StepRecord {
   readonly finishedAt: string;
   /** The deployment's `release` when the step ran. Absent if it was not recorded. */
   readonly release?: string;
+  /** For a message: the `bodyHash` of the copy that ran the step. */
+  readonly bodyHash?: string;
   /** Why the result could not be stored. The step ran, so it must not run again. */
   readonly unstorable?: string;
   /** The `work.get` reads that the step may have acted on, except those recorded with an earlier step. */
@@ -57,7 +59,8 @@ export const encodeStepRecord = ({ value, ...rest }: StepRecord): AttributeValue
 
 /** @throws OncehookError `ROW_UNREADABLE` */
 export function decodeStepRecord(stored: unknown): StepRecord {
-  const { value, json, finishedAt, release, unstorable, reads }: Readonly<Record<string, unknown>> = Object(stored);
+  const { value, json, finishedAt, release, bodyHash, unstorable, reads }: Readonly<Record<string, unknown>> =
+    Object(stored);
   if (typeof finishedAt !== 'string') {
     throw new OncehookError('ROW_UNREADABLE', 'an inbox row has a step without a finish time', { retryable: false });
   }
@@ -66,6 +69,7 @@ export function decodeStepRecord(stored: unknown): StepRecord {
     ...(typeof json === 'string' ? { value: parseJson(json) } : {}),
     finishedAt,
     ...(typeof release === 'string' ? { release } : {}),
+    ...(typeof bodyHash === 'string' ? { bodyHash } : {}),
     ...(typeof unstorable === 'string' ? { unstorable } : {}),
     ...(Array.isArray(reads) ? { reads } : {}),
   };

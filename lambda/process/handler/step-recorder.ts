@@ -5,6 +5,7 @@ import { copyValue } from '../../core/encoding/copy-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import { summarise } from '../../core/failure.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
+import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
 import {
   decodeStepRecord,
   encodeStepRecord,
@@ -70,6 +71,7 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
     const ran = {
       finishedAt: toIso(deps.clock.now()),
       ...(release === undefined ? {} : { release }),
+      ...(claim.event.source === OUTBOX_SOURCE ? { bodyHash: claim.event.bodyHash } : {}),
       ...(reads.length === 0 ? {} : { reads }),
     };
     try {
@@ -129,9 +131,11 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
   };
 }
 
-/** The size that counts toward the limit. Recorded reads and the release are Oncehook's own data, and do not count. */
-const resultBytes = (name: string, { reads: _reads, release: _release, ...result }: StepRecord): number =>
-  stepOf(name) === name ? sizeOfItem({ [name]: encodeStepRecord(result) }) : 0;
+/** The size that counts toward the limit. Recorded reads, the release and the hash are Oncehook's own data, and do not count. */
+const resultBytes = (
+  name: string,
+  { reads: _reads, release: _release, bodyHash: _hash, ...result }: StepRecord,
+): number => (stepOf(name) === name ? sizeOfItem({ [name]: encodeStepRecord(result) }) : 0);
 
 /** @throws OncehookError `INVALID_WORK` if the step's result could not be stored. */
 export function resultOf(name: string, { value, unstorable }: StepRecord): unknown {

@@ -20,7 +20,7 @@ export const mail =
   };
 
 /** The receiver, worker, consumer and CLI. Each payment of the source `ledger` emits a receipt, which the consumer mails. */
-export async function aMailer({ isFifo = false, isOff = false } = {}) {
+export async function aMailer({ isFifo = false, isOff = false, hasSteps = false } = {}) {
   const h = await aLedger({ isOff });
   const { clock, queues, stage, deployment } = h;
   h.release('good', { on: { paid: mail('receipt') } });
@@ -39,6 +39,9 @@ export async function aMailer({ isFifo = false, isOff = false } = {}) {
   const api = {
     /** The IDs of the messages that were mailed. */
     sent: [] as string[],
+    /** With `hasSteps`: the addresses that the step `render` was run for, and those that were then mailed. */
+    rendered: [] as string[],
+    mailed: [] as string[],
     /** Called before each mail is sent. If it rejects, the mail is not sent. */
     before: async (_to: string): Promise<void> => {},
     fail(error = (to: string) => new Error(`503 for ${to}`)): void {
@@ -54,8 +57,14 @@ export async function aMailer({ isFifo = false, isOff = false } = {}) {
     { ...CONFIG, outboxQueueUrl: urls.outbox, outboxDlqUrl: urls.outboxDlq, outboxFifo: isFifo },
     {
       consumer: onceConsumer<{ to: string }>(
-        async ({ id, payload }) => {
-          await api.before(payload.to);
+        async ({ id, payload }, work) => {
+          const render = async () => {
+            api.rendered.push(payload.to);
+            return payload.to;
+          };
+          const to = hasSteps ? await work.step('render', render) : payload.to;
+          await api.before(to);
+          api.mailed.push(to);
           api.sent.push(id);
         },
         { retryFor: hours(20) },

@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import { Permanent } from '../../../lambda/oncehook.ts';
+import { aMailer } from './a-mailer.ts';
+
+const REPLAY = 'events replay ledger a1 --reason wrong --yes';
+const DISCARD = 'dlq discard --queue outbox --all --reason wrong --yes';
+
+/** The receipt of `a1` has the wrong address. The consumer has rendered it, and then parked it. */
+async function aWrongReceipt() {
+  const m = await aMailer({ hasSteps: true });
+  const emitTo = (to: string) =>
+    m.release(to, { on: { paid: async (_event, work) => void work.emit('receipt', { to }) } });
+  emitTo('wrong');
+  m.api.fail(() => new Permanent('down'));
+  await m.payAs('cus_a', 'a1');
+  await m.consume();
+  m.clock.advance(1000);
+  return { ...m, emitTo };
+}
+
+it.each([
+  ['runs the steps again for another payload', [DISCARD, REPLAY], 'right', ['wrong', 'right']],
+  ['keeps the steps of the same payload', [DISCARD, REPLAY], 'wrong', ['wrong']],
+  ['keeps the steps of a message that was not discarded', [REPLAY], 'right', ['wrong']],
+])('a replay %s', async (_, lines, to, rendered) => {
+  const { run, pass, api, emitTo } = await aWrongReceipt();
+  emitTo(to);
+  api.recover();
+
+  for (const line of lines) await run(line);
+  await pass(1);
+
+  expect([api.rendered, api.mailed]).toEqual([rendered, rendered.slice(-1)]);
+});
+
+it('keeps a step that finished after the discard, for a copy with any payload', async () => {
+  const { run, pass, api, emitTo } = await aWrongReceipt();
+  await run(DISCARD);
+
+  for (const to of ['second', 'third']) {
+    emitTo(to);
+    await run(REPLAY);
+    await pass(1);
+  }
+
+  expect(api.rendered).toEqual(['wrong', 'second']);
+});
