@@ -2,6 +2,7 @@ import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { INBOX } from '../../lambda/contract.ts';
 import { apiKeyNameOf } from '../../lambda/core/api-key-name.ts';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
+import { describeMistake, describeProblem } from '../../lambda/providers/engine/secret-problems.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
 import type { PauseNote } from '../aws/operator-worker.ts';
@@ -13,7 +14,6 @@ import { isStopped } from '../pause/pause.ts';
 import { ANY_SECRET } from '../secret/secret-format.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { deployedWindow } from '../toolkit/deployed-window.ts';
-import { describeMistake, describeProblem } from '../toolkit/new-secret.ts';
 import { type Finding, fail, ok, runCheck, skip, warn } from './check.ts';
 
 /** Each source needs a usable signing secret. Findings never include any part of one. */

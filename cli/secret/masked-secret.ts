@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
-import { describeMistake, describeProblem } from '../toolkit/new-secret.ts';
+import { describeMistake, describeProblem } from '../../lambda/providers/engine/secret-problems.ts';
 
 /**
  * The details of a secret that are safe to print: enough to tell two secrets apart, but not to recover one. The hash

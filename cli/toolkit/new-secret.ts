@@ -1,8 +1,7 @@
-import { assertNever } from '../../lambda/core/assert-never.ts';
-import { ASSIGNMENT, describeClearMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
+import { describeMistake, describeProblem, hasShape } from '../../lambda/providers/engine/secret-problems.ts';
 import { residueOf, withoutResidue } from '../base/pasted-text.ts';
 import type { Terminal } from '../base/ports.ts';
 
@@ -44,9 +43,6 @@ export async function readSecret(
 const fits = (format: SecretFormat, secret: string): boolean =>
   examineSecret(format, secret) === 'usable' && hasShape(format, secret);
 
-const hasShape = ({ shape }: SecretFormat, secret: string): boolean =>
-  shape === undefined || new RegExp(shape.pattern).test(secret);
-
 /**
  * Rejects a secret that is unusable or, unless `isVerbatim`, probably a mistake.
  *
@@ -60,41 +56,6 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
     throw new UserError(`The secret ${mistake}. Nothing was changed. Correct it, or add --verbatim if it is right.`);
   }
 }
-
-/** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
-export function describeMistake(format: SecretFormat, secret: string): string | undefined {
-  // The prompt reads one line, so this is what remains of a pasted key.
-  if (/^-----BEGIN [A-Z0-9 ]+-----$/.test(secret))
-    return 'is only the first line of a PEM key, which must come from standard input (< key.pem)';
-  const mistake = describeClearMistake(secret);
-  if (mistake !== undefined) return mistake;
-  if (examineSecret(format, secret) === 'too_short') return `is shorter than ${format.minKeyBytes} bytes`;
-  return hasShape(format, secret) ? undefined : `has the wrong format: expected ${format.shape?.description}`;
-}
-
-/** Why a secret cannot verify signatures. Completes "The secret …". */
-export function describeProblem(format: SecretFormat, secret: string): string | undefined {
-  const verdict = examineSecret(format, secret);
-  switch (verdict) {
-    case 'usable':
-    case 'too_short':
-      return undefined;
-    case 'empty':
-      return 'is empty';
-    case 'undecodable':
-      if (secret.startsWith('v1,')) return 'starts with "v1,", which is not part of it';
-      if (ASSIGNMENT.test(secret)) return 'looks like a variable assignment (NAME=value)';
-      if (format.publicKey !== undefined)
-        return `is not a valid ${PUBLIC_KEYS[format.publicKey]} in ${format.encoding}`;
-      return `is not ${ENCODINGS[format.encoding]}${format.stripPrefix === undefined ? '' : ` after ${format.stripPrefix}`}`;
-    default:
-      return assertNever(verdict);
-  }
-}
-
-const PUBLIC_KEYS = { ed25519: 'Ed25519 public key of 32 bytes', 'ecdsa-p256': 'P-256 public key as SPKI' } as const;
-
-const ENCODINGS = { utf8: 'well-formed text', base64: 'padded base64', hex: 'hex' } as const;
 
 const NOT_UTF_8 = 'The secret is not UTF-8 text; it may be UTF-16. Save it as UTF-8.';
 
