@@ -13,7 +13,7 @@ import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, witho
 import { confirmDrop, type DropRequest } from './confirm-drop.ts';
 import { formatMasked, maskSecrets } from './masked-secret.ts';
 import { openStore, type StoreOptions } from './open-store.ts';
-import { secretFromPem } from './pem-secret.ts';
+import { describeEmbeddedKey, secretFromPem } from './pem-secret.ts';
 import { ANY_SECRET, type SourceSecretFormat, secretFormatOf } from './secret-format.ts';
 
 interface SecretOptions extends StoreOptions {
@@ -142,12 +142,12 @@ async function readNew({ source, format, verbatim, terminal }: SecretRequest): P
       `note: The provider of ${source} is unknown, so the secret's format is not checked. Pass --entry FILE to check it.`,
     );
   }
-  const secret = await readSecret(terminal, `Secret for ${source}`, verbatim === true ? undefined : format, (pem) =>
-    secretFromPem(pem, format),
+  const secret = await readSecret(terminal, `Secret for ${source}`, verbatim === true ? undefined : format, (text) =>
+    secretFromPem(text, format, verbatim === true),
   );
   const expected = format ?? ANY_SECRET;
   requireUsable(expected, secret, verbatim === true);
-  const doubt = verbatim === true ? undefined : describePossibleMistake(secret);
+  const doubt = verbatim === true ? undefined : (describePossibleMistake(secret) ?? describeEmbeddedKey(secret));
   if (doubt !== undefined)
     terminal.note(`warning: The secret ${doubt}. All of it is stored. If that is wrong, set the secret again.`);
   if (examineSecret(expected, secret) === 'too_short') {

@@ -12,20 +12,21 @@ const MAX_SECRET_BYTES = 64 * 1024;
  * Reads a secret from standard input or a hidden prompt, without a byte order mark or surrounding line breaks. Quotes and
  * whitespace are removed only if `format` shows that they cannot belong to the secret.
  *
- * @param fromPem Converts a PEM file to a secret. Without it, such a file is rejected like any text of several lines.
+ * @param fromPem Converts the text to a secret if it is a PEM key. Without it, a PEM file is rejected like any text of several lines.
  * @throws UserError unless it is UTF-8 text, and one line or an accepted PEM file.
  */
 export async function readSecret(
   terminal: Terminal,
   prompt: string,
   format: SecretFormat | undefined,
-  fromPem?: (pem: string) => string,
+  fromPem?: (text: string) => string | undefined,
 ): Promise<string> {
   const text = terminal.isInteractive
     ? await terminal.askHidden(`${prompt} (not shown): `)
     : decode(await terminal.readInput(MAX_SECRET_BYTES));
   const line = text.replaceAll(/^[\uFEFF\r\n]+|[\r\n]+$/g, '');
-  if (fromPem !== undefined && /^\s*-----BEGIN .*[\r\n]/.test(line)) return fromPem(line);
+  const key = fromPem?.(line);
+  if (key !== undefined) return key;
   const unquoted = withoutResidue(line);
   // Supabase shows its secrets with the signature version in front.
   const candidates = [line, unquoted, unquoted.replace(/^v1,(?=whsec_)/, '')];

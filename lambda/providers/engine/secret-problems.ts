@@ -4,14 +4,16 @@ import { ASSIGNMENT, describeClearMistake } from '../../core/pasted-value.ts';
 import type { SecretFormat } from './scheme.ts';
 import { examineSecret } from './secret-key.ts';
 
+/** What remains of a key that is pasted at a prompt, which reads one line. */
+export const FIRST_PEM_LINE = /^-----BEGIN [A-Z0-9 ]+-----$/;
+
 /** Whether a secret looks like those that its provider issues. */
 export const hasShape = ({ shape }: SecretFormat, secret: string): boolean =>
   shape === undefined || new RegExp(shape.pattern).test(secret);
 
 /** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
 export function describeMistake(format: SecretFormat, secret: string): string | undefined {
-  // The prompt reads one line, so this is what remains of a pasted key.
-  if (/^-----BEGIN [A-Z0-9 ]+-----$/.test(secret))
+  if (FIRST_PEM_LINE.test(secret))
     return 'is only the first line of a PEM key, which must come from standard input (< key.pem)';
   const mistake = describeClearMistake(secret);
   if (mistake !== undefined) return mistake;

@@ -1,4 +1,4 @@
-import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { adyen, asyncScheme, discord, github, sendgrid, twilio } from '../../../../lambda/oncehook.ts';
 import { anOperatorOf } from './an-operator-of.ts';
@@ -29,7 +29,6 @@ describe.each([[[]], [['--verbatim']]])('secret set with the flags %j', (flags) 
       pemOf(ED),
       Buffer.from(ED.export({ format: 'jwk' }).x ?? '', 'base64url').toString('hex'),
     ],
-    ['a PEM key on one line, unchanged', custom, PEM.replaceAll('\n', '\\n'), PEM.replaceAll('\n', '\\n')],
   ])('stores %s', async (_title, provider, stdin, expected) => {
     const { run, stored } = anOperatorOf(provider);
 
@@ -41,7 +40,9 @@ describe.each([[[]], [['--verbatim']]])('secret set with the flags %j', (flags) 
 
   it.each([
     ['without its last line', custom, PEM.replace(/\n.*$/, ''), 'not complete'],
-    ['with text after it', custom, `${PEM}\nmore`, 'not complete'],
+    ['with text after it', custom, `${PEM}\nmore`, 'text outside'],
+    ['with text before it', custom, `Live key\n${PEM}`, 'text outside'],
+    ['without its first line', custom, PEM.replace(/.*\n/, ''), 'not complete'],
     ['that lacks a line in the middle', custom, PEM.replace(/\n.*/, ''), 'damaged'],
     ['as a shared secret, with which anyone could sign', github(), PEM, 'shared secret'],
     ["as Twilio's shared secret", twilio(), PEM, 'shared secret'],
@@ -56,6 +57,72 @@ describe.each([[[]], [['--verbatim']]])('secret set with the flags %j', (flags) 
     expect([code, stored()]).toEqual([1, []]);
     expect(noted).toContain(message);
     expect(noted).not.toContain(DER.slice(40, 60));
+  });
+});
+
+describe.each(['set', 'add'])('secret %s with a pasted key', (command) => {
+  const RSA = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  const pem = pemOf(RSA.publicKey);
+  const escaped = pem.replaceAll('\n', '\\n');
+
+  it.each([
+    ['with \\n for each line break', `${escaped}\n`],
+    ['with \\r\\n for each line break', pem.replaceAll('\n', '\\r\\n')],
+    ['that was escaped twice', pem.replaceAll('\n', '\\\\n')],
+    ['with a space for each line break', pem.replaceAll('\n', ' ')],
+    ['without line breaks', pem.replaceAll('\n', '')],
+    ['as a JSON string', JSON.stringify(`${pem}\n`).replaceAll('/', '\\/').replaceAll('A', '\\u0041')],
+    ['as a JSON property', `  "publicKey": "${escaped}",`],
+    ['as a line of a .env file', `export WISE_KEY="${escaped}"`],
+    ['as several lines of a .env file', `WISE_KEY='${pem}'`],
+    ['as a YAML block', `key: |-\n  ${pem.replaceAll('\n', '\n  ')}`],
+    ['in typographic quotes', `“${pem}”`],
+    ['with invisible characters', `\u200B${pem.replaceAll(' ', '\u00A0')}`],
+  ])('stores the key if it is pasted %s', async (_title, stdin) => {
+    const { run, stored } = anOperatorOf(custom);
+
+    const { code, noted } = await run([command], stdin);
+
+    expect([code, noted]).toEqual([0, expect.not.stringContaining('warning')]);
+    expect(stored().map((secret) => createPublicKey(secret).equals(RSA.publicKey))).toEqual([true]);
+  });
+
+  it.each([
+    ['is cut off', escaped.slice(0, 200)],
+    ['lacks a line', escaped.replace(/\\n[^\\]+/, '')],
+    ['is a variable with a comment', `WISE_KEY="${escaped}" # live`],
+    ['has lost its backslashes', pem.replaceAll('\n', 'n')],
+    ['has typographic dashes', escaped.replaceAll('--', '—')],
+    ['is private and damaged', String(RSA.privateKey.export({ format: 'pem', type: 'pkcs8' })).replace(/\n.*/, '')],
+  ])('keeps the working key if the new one %s', async (_title, stdin) => {
+    const { run, stored } = anOperatorOf(custom);
+    await run(['set'], PEM);
+
+    const { code, noted } = await run([command], stdin);
+
+    expect([code, stored()]).toEqual([1, [PEM]]);
+    expect(noted).toContain('The PEM key');
+  });
+
+  it.each([
+    ['a line with --verbatim', ['--verbatim'], escaped, ''],
+    ['a key after its ID', [], `key-7:${escaped}`, 'contains a PEM key with other text'],
+    ['a key before its ID', [], `${escaped}:key-7`, 'contains a PEM key with other text'],
+    ['a URL-encoded key', [], encodeURIComponent(pem), 'contains a PEM key with other text'],
+    ['a JSON object, which a verifier may parse', [], JSON.stringify({ issuer: 'wise', pem }), 'is a JSON object'],
+  ])('does not change %s', async (_title, flags, stdin, warning) => {
+    const { run, stored } = anOperatorOf(custom);
+
+    const { code, noted } = await run([command, ...flags], stdin);
+
+    expect([code, stored()]).toEqual([0, [stdin]]);
+    expect(noted).toContain(warning);
+  });
+
+  it('rejects it as a shared secret', async () => {
+    const { code, noted } = await anOperatorOf(github()).run([command], escaped);
+
+    expect([code, noted]).toEqual([1, expect.stringContaining('shared secret')]);
   });
 });
 
