@@ -26,6 +26,8 @@ export interface SourceDescription {
   };
   /** Present if the source has `findTenant`. */
   readonly hasTenants?: true;
+  /** Present if it has `findTenant` and its provider never retries, so that a failed lookup loses the event. */
+  readonly hasLossyLookup?: true;
   readonly onFailure: Source['onFailure'];
   /** Hours without an event before an alarm fires. */
   readonly quietAfterHours: number | undefined;
@@ -123,6 +125,7 @@ function describeSource(source: Source): SourceDescription {
       testMode: provider.testMode === true,
     },
     ...(source.findTenant !== undefined && { hasTenants: true }),
+    ...(source.findTenant !== undefined && !source.provider.redelivers && { hasLossyLookup: true }),
     onFailure,
     quietAfterHours: inHours(quietAfter),
     reconcileEveryHours: inHours(reconcileEvery),

@@ -14,6 +14,12 @@ export function warnAboutSources(scope: Construct, sources: readonly SourceDescr
     if (presetProblems === undefined) continue;
     Annotations.of(scope).addWarningV2(`oncehook:preset:${name}`, `Source "${name}": ${presetProblems.join(' ')}`);
   }
+  for (const { name, provider } of sources.filter(({ hasLossyLookup }) => hasLossyLookup)) {
+    // An info message, because no option avoids the risk, and a warning would fail `--strict`.
+    Annotations.of(scope).addInfo(
+      `Source "${name}": ${provider.name} does not retry deliveries, so an event is lost whenever findTenant fails or takes more than two seconds.`,
+    );
+  }
   for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, hasTypeAsId, forwards } of sources) {
     if (forwards?.isLoopback === true) {
       Annotations.of(scope).addWarningV2(

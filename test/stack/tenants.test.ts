@@ -1,5 +1,5 @@
 import { App, Stack } from 'aws-cdk-lib';
-import { Template } from 'aws-cdk-lib/assertions';
+import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
 import { HttpApi } from 'aws-cdk-lib/aws-apigatewayv2';
 import { HttpUrlIntegration } from 'aws-cdk-lib/aws-apigatewayv2-integrations';
 import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
@@ -72,6 +72,22 @@ describe('a stack in which one source gains findTenant', () => {
     expect(Value).toEqual(before.toJSON()['Outputs'].WebhookUrlSecondShop.Value);
     expect(Description).toContain("append a slash and the tenant's name");
   });
+});
+
+it('synthesis says, without a warning, which sources lose an event if findTenant fails', () => {
+  const provider = aPreset({ name: 'impatient', redelivers: false });
+  const sources = defineSources({
+    lossy: { ...withTenants, provider },
+    shop: withTenants,
+    repo: { ...plain, provider },
+  });
+
+  const annotations = Annotations.fromStack(aStack({ sources }).stack);
+
+  expect(annotations.findInfo('*', Match.stringLikeRegexp('findTenant')).map(({ entry }) => entry.data)).toEqual([
+    expect.stringMatching(/^Source "lossy": impatient does not retry .* lost/),
+  ]);
+  annotations.hasNoWarning('*', Match.stringLikeRegexp('findTenant'));
 });
 
 describe('a receiver on an existing API, whose only source has tenants', () => {
