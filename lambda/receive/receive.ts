@@ -7,7 +7,7 @@ import type { Source, Sources } from '../authoring/define-sources.ts';
 import { DOCTOR_HEADER } from '../contract.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import { hashQuery } from '../core/forward/query-hash.ts';
-import { forTenant } from '../core/inbox/tenant-keys.ts';
+import { forTenant, isTenantName } from '../core/inbox/tenant-keys.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
@@ -47,6 +47,9 @@ export function createReceive(deps: ReceiveDeps): Receive {
 
     if (source === undefined) return reject({ kind: 'unknown-source' });
     const unsigned = respondToUnsigned(source, request) ?? respondToProbe(source.provider, request);
+    // The check may arrive before its tenant is stored, so only the form of the name is examined.
+    if (unsigned !== undefined && request.tenantName !== undefined && !isTenantName(request.tenantName))
+      return reject({ kind: 'unauthenticated', reason: 'invalid_tenant_name' });
     if (unsigned !== undefined) return unsigned.kind === 'rejected' ? reject(unsigned.rejection) : unsigned;
     if (request.method !== 'POST') return reject({ kind: 'wrong-method' });
     if (request.body.length > deps.maxBodyBytes) return reject({ kind: 'too-large' });

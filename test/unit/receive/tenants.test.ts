@@ -132,6 +132,26 @@ describe('a request that no tenant has signed', () => {
   });
 });
 
+describe('an unsigned URL check', () => {
+  const handshake = [
+    { kind: 'probe', method: 'POST', fields: ['webhook_id'] },
+    { kind: 'echo-query', method: 'GET', parameter: 'challenge' },
+  ] as const;
+
+  it.each([
+    ['a form', { body: 'webhook_id=7' }],
+    ['a challenge', { body: '', method: 'GET', event: { rawQueryString: 'challenge=c' } }],
+    ['HEAD', { body: '', method: 'HEAD' }],
+  ])('with %s fails for an invalid name, and succeeds for an unknown one', async (_case, check) => {
+    const { receiver, lookups } = await makeTenantReceiver({ provider: { ...hmac(SHOP), handshake } });
+
+    const responses = [await receiver.send('shop/ada@example.test', check), await receiver.send('shop/newshop', check)];
+
+    expect(responses).toMatchObject([{ statusCode: 401 }, { statusCode: 200 }]);
+    expect([receiver.rejections, lookups]).toEqual([[{ kind: 'unauthenticated', reason: 'invalid_tenant_name' }], []]);
+  });
+});
+
 describe('the result of findTenant', () => {
   it.each([
     ['a single string', 'secret-of-acme'],
