@@ -24,7 +24,9 @@ export function conflictsIn({ provider, process, onFailure, publicUrl, rules }: 
     problems.push(`publicUrl is missing: ${provider.name} signs the URL, so ${how}`);
   }
   if (!signsUrl(provider) && publicUrl !== undefined) {
-    problems.push(`publicUrl is not needed: ${provider.name} does not sign the URL`);
+    const hint =
+      provider.scheme.kind === 'code' ? '. If a custom verifier checks it, set signsUrl: true in its scheme' : '';
+    problems.push(`publicUrl is not needed: ${provider.name} does not sign the URL${hint}`);
   }
   return problems;
 }

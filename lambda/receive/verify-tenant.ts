@@ -7,7 +7,7 @@ import type { Rejection } from '../core/outcome.ts';
 import type { Clock, Invocation, Telemetry } from '../core/ports.ts';
 import type { LookUpTenant, TenantResult } from './look-up-tenant.ts';
 import { createTenantCache, type TenantCache } from './tenant-cache.ts';
-import { createCheckTenant, watchVerifier } from './tenant-mistakes.ts';
+import { createCheckTenant, warnAboutSecrets, watchVerifier } from './tenant-mistakes.ts';
 import { type Verified, type VerifyDeps, verify } from './verify.ts';
 
 export interface TenantVerdict {
@@ -37,7 +37,7 @@ export function createVerifyTenant({ sources, lookUp, documents, clock, telemetr
     const { name, findTenant } = source;
     if (findTenant === undefined) continue;
     const cache = createTenantCache(
-      async (tenantName) => checkTenant(name, await lookUp(findTenant, tenantName)),
+      async (tenantName) => checkTenant(source, await lookUp(findTenant, tenantName)),
       clock,
     );
     prepared.set(name, { cache, provider: watchVerifier(source, telemetry) });
@@ -58,9 +58,17 @@ export function createVerifyTenant({ sources, lookUp, documents, clock, telemetr
     const publicUrl = source.publicUrl && urlOfTenant(source.publicUrl, tenantName);
     const deps = { secrets: { secretsOf }, documents };
     const verified = await verify(deps, { ...source, provider, publicUrl }, request, signedBytes, invocation);
-    return toVerdict(verified, lookups.at(-1));
+    const lookup = lookups.at(-1);
+    if (lookup?.kind === 'found' && mayBeWrongSecret(source, verified)) warnAboutSecrets(source, lookup, telemetry);
+    return toVerdict(verified, lookup);
   };
 }
+
+/** A custom verifier may give any reason for a wrong secret. */
+const mayBeWrongSecret = ({ provider }: Source, verified: Verified): boolean =>
+  verified.kind === 'no-secret' ||
+  (verified.kind === 'unauthenticated' &&
+    (verified.reason === 'signature_mismatch' || provider.scheme.kind === 'code'));
 
 /** Anyone can request any name, so a missing tenant or secret is the request's fault, and must not cause a 503. */
 function toVerdict(verified: Verified, lookup: TenantResult | undefined): TenantVerdict {

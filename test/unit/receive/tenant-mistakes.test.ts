@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type AsyncInput, asyncScheme, hmac } from '../../../lambda/oncehook.ts';
+import { type AsyncInput, asyncScheme, github, hmac, standardWebhooks, stripe } from '../../../lambda/oncehook.ts';
 import { event, SHOP } from './a-receiver.ts';
 import { makeTenantReceiver } from './a-tenant-receiver.ts';
 
@@ -46,6 +46,16 @@ describe('the result of findTenant', () => {
     expect(receiver.warnings).toEqual([expect.stringContaining('an id'), expect.stringContaining('a secret')]);
   });
 
+  it.each([
+    [10, []],
+    [11, [expect.stringContaining('more than 10 secrets')]],
+  ])('accepts the last of %i secrets, with a warning for more than 10', async (length, warnings) => {
+    const { shops, statusOf, receiver } = await makeTenantReceiver();
+    shops.set('acme', { id: 't1', secrets: Array.from({ length }, (_, index) => `secret-${index + 1}`) });
+
+    expect([await statusOf('acme', `secret-${length}`), receiver.warnings]).toEqual([200, warnings]);
+  });
+
   it('does not let anyone sign with the text of a missing secret', async () => {
     const { shops, statusOf } = await makeTenantReceiver();
     shops.set('acme', { id: 't1', secrets: ['secret-of-acme', 'undefined'] });
@@ -57,6 +67,46 @@ describe('the result of findTenant', () => {
   });
 });
 
+describe("a tenant's pasted secret", () => {
+  const SECRET = 'whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw';
+
+  it.each([
+    [`${SECRET}\n`, 'has leading or trailing whitespace', github()],
+    [`"${SECRET}"`, 'has surrounding quotes', github()],
+    [`\u200B${SECRET}`, 'has invisible characters', github()],
+    [SECRET.replace('9', '\n9'), 'contains a line break', github()],
+    [`WEBHOOK_SECRET=${SECRET}`, 'looks like a variable assignment', github()],
+    [`${SECRET} # live`, 'seems to end with a comment', github()],
+    [`${SECRET.slice(0, 20)}••••`, 'looks masked', github()],
+    [`${SECRET}\r\n`, 'has leading or trailing whitespace', standardWebhooks()],
+    [`v1,${SECRET}`, 'starts with "v1,"', standardWebhooks()],
+    [SECRET.replace('whsec_', 'sk_live_'), 'has the wrong format', stripe()],
+  ])('is described in the log if %j rejects a delivery', async (pasted, mistake, provider) => {
+    const { shops, statusOf, receiver } = await makeTenantReceiver({ provider });
+    shops.set('acme', { id: 't1', secrets: [pasted] });
+
+    expect(await statusOf('acme', SECRET)).toBe(401);
+
+    expect(receiver.warnings).toEqual([expect.stringContaining(mistake)]);
+    expect(receiver.logged).toEqual([{ source: 'shop/t1', secretIndex: 0 }]);
+    expect(String(receiver.warnings)).not.toContain('MfKQ');
+  });
+
+  it('works without a warning if it really has such a character', async () => {
+    const { shops, statusOf, receiver } = await makeTenantReceiver();
+    shops.set('acme', { id: 't1', secrets: `"${SECRET}" \n` });
+
+    expect([await statusOf('acme', `"${SECRET}" \n`), receiver.warnings]).toEqual([200, []]);
+  });
+
+  it('causes no warning if it looks right, and another secret signed the delivery', async () => {
+    const { shops, statusOf, receiver } = await makeTenantReceiver();
+    shops.set('acme', { id: 't1', secrets: SECRET });
+
+    expect([await statusOf('acme', 'another'), receiver.warnings]).toEqual([401, []]);
+  });
+});
+
 describe("a tenant's custom verifier", () => {
   const VERIFIED = { kind: 'verified', secretIndex: 0 } as const;
   const REJECTED = { kind: 'rejected', reason: 'malformed_signature' } as const;
@@ -64,6 +114,30 @@ describe("a tenant's custom verifier", () => {
 
   const checkToken: Verify = ({ request, secrets }) =>
     secrets.includes(request.headers['token'] ?? '') ? VERIFIED : REJECTED;
+
+  it('causes no warning if it separates the tenants by their URL, as the audience of a token', async () => {
+    const publicUrl = 'https://hooks.example/shop';
+    const scheme = asyncScheme({
+      signsUrl: true,
+      verify: async ({ request }) => (request.headers['audience'] === request.url ? VERIFIED : REJECTED),
+    });
+    const { store, receiver } = await makeTenantReceiver({ provider: { ...hmac(SHOP), scheme }, publicUrl });
+    store.find = (id) => ({ id, secrets: 'push@project.example' });
+    const send = async (name: string, audience: string) =>
+      (await receiver.send(`shop/${name}`, { body: event('e1'), headers: { audience: `${publicUrl}/${audience}` } }))
+        .statusCode;
+
+    expect([await send('ada', 'ada'), await send('bob', 'bob'), await send('bob', 'ada')]).toEqual([200, 200, 401]);
+    expect(receiver.warnings).toEqual([]);
+  });
+
+  it('is told to set signsUrl if it has publicUrl without it', async () => {
+    const provider = { ...hmac(SHOP), scheme: asyncScheme({ verify: async () => VERIFIED }) };
+
+    await expect(makeTenantReceiver({ provider, publicUrl: 'https://hooks.example/shop' })).rejects.toThrow(
+      'set signsUrl: true',
+    );
+  });
 
   describe.each([
     ['asynchronous', (verify: Verify) => asyncScheme({ verify: async (input) => verify(input) })],
