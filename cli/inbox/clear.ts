@@ -118,8 +118,9 @@ function statusConsequence(
             `A newer event for the same resource holds the sequence, so this one will be superseded again. To prevent that, run this before you clear or replay it: ${suggest('sequence reset --reason TEXT', source, eventId)}`,
           ]
         : [
-            `The same change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +
-              `alsoOnce name: ${suggest('inbox clear --reason TEXT', forTenant(source === OUTBOX_SOURCE ? ALSO_MESSAGE_SOURCE : ALSO_SOURCE, tenantOfKey(key)), 'NAME')}`,
+            `It was skipped as a twin of ${printable(appliedAs)}. If its alsoOnce name is unchanged, it will be skipped again, unless you ` +
+              `also clear the name: ${suggest('inbox clear --reason TEXT', forTenant(source === OUTBOX_SOURCE ? ALSO_MESSAGE_SOURCE : ALSO_SOURCE, tenantOfKey(key)), 'NAME')}`,
+            `If you have corrected the name, it will be applied. ${printable(appliedAs)} holds only the old name, so a true twin of that event would now apply its change AGAIN.`,
           ];
     case 'parked':
       if (discard?.isCurrent === true) {

@@ -130,7 +130,9 @@ describe('inbox clear', () => {
 
     expect(operator.printed).toContain('  applied as     bazaar twin');
     const said = operator.noted.join('\n');
-    expect(said).toContain('The same change was applied as bazaar#twin, so it will be superseded again, unless');
+    expect(said).toContain(
+      'a twin of bazaar#twin. If its alsoOnce name is unchanged, it will be skipped again, unless',
+    );
     expect(said).toContain('next event with this name will be applied too');
     expect(again.kind).toBe('processed');
     expect(await balance()).toBe(1000);
