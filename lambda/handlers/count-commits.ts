@@ -4,13 +4,15 @@ import { credit } from './credit.ts';
 /** The part of GitHub's `push` event that the example reads. */
 export interface Push {
   readonly repository: { readonly full_name: string };
-  readonly commits: readonly unknown[];
+  /** `distinct` is false for a commit that was pushed before, for example to a branch that is now merged. */
+  readonly commits: readonly { readonly distinct: boolean }[];
 }
 
-/** Adds the number of pushed commits to the repository's account. */
+/** Adds the number of new commits to the repository's account. */
 export const countCommits: Handler<Push> = async (event, work) => {
   const account = `repo:${event.body.repository.full_name}`;
+  const count = event.body.commits.filter(({ distinct }) => distinct).length;
 
-  credit(work, account, event.body.commits.length);
+  if (count > 0) credit(work, account, count);
   return { account };
 };

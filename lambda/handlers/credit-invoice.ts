@@ -5,18 +5,23 @@ import { credit } from './credit.ts';
 export interface InvoicePaid {
   readonly data: {
     readonly object: {
+      readonly id?: string;
       readonly customer: string | null;
+      readonly currency: string;
       /** Minor units of the invoice's currency. */
       readonly amount_paid: number | bigint;
     };
   };
 }
 
-/** Credits the customer's account with the amount paid. */
+/** Credits the customer's account with the amount paid, once for each invoice. */
 export const creditInvoice: Handler<InvoicePaid> = async (event, work) => {
-  const { customer, amount_paid: amountPaid } = event.body.data.object;
-  if (customer === null) throw new Permanent('the invoice has no customer to credit');
+  const { id, customer, currency, amount_paid: amountPaid } = event.body.data.object;
+  if (!id || !customer || !currency) throw new Permanent('the invoice has no ID, customer or currency');
+  if (amountPaid === 0) return;
 
-  credit(work, customer, amountPaid);
+  // Stripe can send two events, with different IDs, for one payment.
+  work.alsoOnce(`invoice-paid:${id}`);
+  credit(work, customer, amountPaid, currency);
   return { account: customer };
 };

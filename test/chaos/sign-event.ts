@@ -33,11 +33,11 @@ function bodyOf(event: PlannedEvent, now: EpochSeconds): object {
       id,
       type: 'invoice.paid',
       created: now,
-      data: { object: { customer: account, amount_paid: amount } },
+      data: { object: { id: `in_${id}`, customer: account, currency: 'eur', amount_paid: amount } },
     }),
     github: () => ({
       repository: { full_name: account.replace('repo:', '') },
-      commits: Array.from({ length: amount }, (_, n) => ({ id: String(n) })),
+      commits: Array.from({ length: amount }, (_, n) => ({ id: String(n), distinct: true })),
     }),
     bazaar: () => ({ type: 'slip.credited', data: { account, amount } }),
   };

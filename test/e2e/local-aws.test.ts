@@ -191,7 +191,7 @@ describe('the project’s own stack on the local emulator', () => {
     expect(state.tables.map(({ key }: { key: string }) => key)).toEqual(['accounts', 'outbox', 'inbox', 'sequences']);
     const [accounts] = state.tables;
     // The consumer may or may not have counted the receipt by then.
-    expect(accounts.rows).toContainEqual(['cus_console', '7', '1', expect.stringMatching(/^1?$/)]);
+    expect(accounts.rows).toContainEqual(['cus_console', '7', 'eur', '1', expect.stringMatching(/^1?$/)]);
     for (const secret of Object.values(aws.secrets).flat()) expect(text).not.toContain(secret);
   });
 

@@ -16,7 +16,7 @@ export function stripeDelivery(secret: string, id: string, customer: string, amo
     object: 'event',
     type: 'invoice.paid',
     created: Math.floor(Date.now() / 1000),
-    data: { object: { object: 'invoice', customer, amount_paid: amount } },
+    data: { object: { id: `in_${id}`, object: 'invoice', customer, currency: 'eur', amount_paid: amount } },
   });
 }
 
@@ -47,7 +47,7 @@ export async function githubDelivery(
   const body = JSON.stringify({
     ref: 'refs/heads/main',
     repository: { full_name: repository },
-    commits: Array.from({ length: commits }, () => ({ id: randomUUID() })),
+    commits: Array.from({ length: commits }, () => ({ id: randomUUID(), distinct: true })),
   });
   return {
     body,

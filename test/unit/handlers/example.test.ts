@@ -1,9 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { countCommits } from '../../../lambda/handlers/count-commits.ts';
 import { creditInvoice, type InvoicePaid } from '../../../lambda/handlers/credit-invoice.ts';
 import { creditSlip } from '../../../lambda/handlers/credit-slip.ts';
 import { setPlan } from '../../../lambda/handlers/set-plan.ts';
 import { attempt } from '../../../lambda/testing.ts';
+import { consumer, sources } from '../../../lambda/webhooks.ts';
+import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 
 const creditOf = (account: string, amount: number | bigint) => ({
   writes: [
@@ -21,20 +23,55 @@ const creditOf = (account: string, amount: number | bigint) => ({
 });
 
 const invoice = (changes: Partial<InvoicePaid['data']['object']>): InvoicePaid => ({
-  data: { object: { customer: 'cus_1', amount_paid: 4900, ...changes } },
+  data: { object: { id: 'in_1', customer: 'cus_1', currency: 'eur', amount_paid: 4900, ...changes } },
 });
 
+/** Sends each invoice in an event of its own, and runs the retries and the consumer. */
+async function pay(...invoices: readonly object[]) {
+  const receiver = await testReceiver({ sources, consumer, tables: { accounts: { partitionKey: 'accountId' } } });
+  onTestFinished(receiver.close);
+  const outcomes: unknown[] = [];
+  for (const [n, changes] of invoices.entries()) {
+    const event = { id: `evt_${n}`, type: 'invoice.paid', ...invoice(changes) };
+    outcomes.push((await receiver.send('stripe', event)).outcome);
+  }
+  await receiver.drain();
+  return { outcomes, accounts: receiver.items('accounts'), parked: receiver.parked };
+}
+
 describe('the example application', () => {
-  it('credits the customer with the amount paid', async () => {
-    expect(await attempt(creditInvoice, { body: invoice({}) })).toMatchObject(creditOf('cus_1', 4900));
+  const paidOnce = { accountId: 'cus_1', currency: 'eur', balance: 4900, entries: 1, receipts: 1 };
+
+  it('credits two events for one invoice once', async () => {
+    expect(await pay({}, {})).toEqual({ outcomes: ['processed', 'duplicate'], accounts: [paidOnce], parked: [] });
+  });
+
+  it('credits two invoices of the same amount twice', async () => {
+    expect((await pay({}, { id: 'in_2' })).accounts).toMatchObject([{ balance: 9800, receipts: 2 }]);
+  });
+
+  it('parks an invoice in a second currency', async () => {
+    expect(await pay({}, { id: 'in_2', currency: 'jpy' })).toMatchObject({
+      accounts: [paidOnce],
+      parked: [{ id: 'evt_1', error: { name: 'ConditionFailed' } }],
+    });
+  });
+
+  it.each(['id', 'customer', 'currency'])('parks an invoice without its %s at once', async (field) => {
+    expect(await pay({ [field]: undefined })).toMatchObject({ outcomes: ['parked'], accounts: [] });
+  });
+
+  it('neither credits nor requests a receipt for a free invoice', async () => {
+    expect(await pay({ amount_paid: 0 })).toEqual({ outcomes: ['processed'], accounts: [], parked: [] });
   });
 
   it('keeps every digit of a large amount', async () => {
     const amount = 9_007_199_254_740_993n;
 
-    expect(await attempt(creditInvoice, { body: invoice({ amount_paid: amount }) })).toMatchObject(
-      creditOf('cus_1', amount),
-    );
+    expect(await attempt(creditInvoice, { body: invoice({ amount_paid: amount }) })).toMatchObject({
+      writes: [{ Update: { ExpressionAttributeValues: { ':amount': amount } } }],
+      messages: [{ payload: { amount } }],
+    });
   });
 
   it.each([1999, -1, 0, 100_000_000_000_001])(
@@ -55,20 +92,16 @@ describe('the example application', () => {
     },
   );
 
-  it('fails permanently for an invoice without a customer', async () => {
-    const attempted = await attempt(creditInvoice, { body: invoice({ customer: null }) });
-
-    expect(attempted).toMatchObject({
-      outcome: 'permanent',
-      error: { message: 'the invoice has no customer to credit' },
-      writes: [],
-    });
-  });
-
   it('counts the commits of a push', async () => {
-    const body = { repository: { full_name: 'borogove/tea-cosy' }, commits: [{}, {}] };
+    const body = { repository: { full_name: 'borogove/tea-cosy' }, commits: [{ distinct: true }, { distinct: true }] };
 
     expect(await attempt(countCommits, { body })).toMatchObject(creditOf('repo:borogove/tea-cosy', 2));
+  });
+
+  it('neither counts nor requests a receipt for commits that were pushed before', async () => {
+    const body = { repository: { full_name: 'borogove/tea-cosy' }, commits: [{ distinct: false }] };
+
+    expect(await attempt(countCommits, { body })).toMatchObject({ outcome: 'committed', writes: [], messages: [] });
   });
 
   it('credits the account that a slip.credited event names', async () => {

@@ -22,7 +22,7 @@ describe('the sample events for the example application', () => {
   it('make the invoice handler credit 4900 minor units', async () => {
     const { messages } = await attempt(creditInvoice, await sample<InvoicePaid>('stripe', 'invoice.paid'));
 
-    expect(messages[0]?.payload).toEqual({ account: 'cus_sample_lighthouse', amount: 4900 });
+    expect(messages[0]?.payload).toEqual({ account: 'cus_sample_lighthouse', amount: 4900, currency: 'eur' });
   });
 
   it('make the push handler count two commits', async () => {
