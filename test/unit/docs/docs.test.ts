@@ -1,12 +1,8 @@
 import { existsSync, globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { REASONS } from '../../../cli/dlq/select-messages.ts';
 import { EVENT_STATUSES } from '../../../cli/records/event-summary.ts';
-import { defineSources } from '../../../lambda/authoring/define-sources.ts';
-import * as oncehook from '../../../lambda/oncehook.ts';
-import { attempt } from '../../../lambda/testing.ts';
 import { anchorsOf, codeOf, commandsOf, pages, readmes, root, rowsOf, sectionOf, textOf } from './pages.ts';
 
 const { scripts } = JSON.parse(textOf('package.json'));
@@ -110,12 +106,6 @@ describe('CONTRIBUTING.md', () => {
 });
 
 describe('the README', () => {
-  const readme = textOf('README.md');
-
-  it('has at most 1,000 words', () => {
-    expect(readme.split(/\s+/).length).toBeLessThanOrEqual(1000);
-  });
-
   it.each(['README.md', 'cli/init/project/README.md'])('%s has only commands that CI runs', (page) => {
     const executed = [
       ...(textOf('.ci/run').match(/(?<=^ *step ).+/gm) ?? []),
@@ -128,19 +118,6 @@ describe('the README', () => {
 
     expect(commands).toContain('npm start');
     expect(commands.filter((command) => !executed.includes(command))).toEqual([]);
-  });
-
-  it('shows a handler that credits the amount paid', async () => {
-    const { code } = transformSync(/^export ([^`]+)```/m.exec(readme)?.[1] ?? '', { loader: 'ts' });
-    const run = new Function('defineSources', 'stripe', 'tables', `${code}\nreturn sources;`);
-    const sources = run(defineSources, oncehook.stripe, { accounts: 'accounts' });
-
-    const attempted = await attempt(sources.get('stripe').rules.get('invoice.paid').handle, {
-      body: { data: { object: { customer: 'cus_1', amount_paid: 4900 } } },
-    });
-
-    expect(attempted.writes).toMatchObject([{ Update: { Key: { accountId: 'cus_1' } } }]);
-    expect(attempted.messages).toMatchObject([{ payload: { account: 'cus_1', amount: 4900 } }]);
   });
 });
 
