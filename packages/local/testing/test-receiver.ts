@@ -10,7 +10,7 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import { copyItem } from '../dynamodb/embedded/attribute-value.ts';
 import type { CreateTestReceiver, TestMessage, TestOutcome, TestParked, TestReceiverOptions } from './api.ts';
 import { createTestClock } from './clock.ts';
-import { QUEUES } from './config.ts';
+import { DEPLOYED_WINDOW_MS, QUEUES, WINDOW_WARNING } from './config.ts';
 import { type Control, controls } from './control.ts';
 import { buildRequest, withoutVerification } from './delivery.ts';
 import { createPipeline } from './pipeline.ts';
@@ -64,7 +64,8 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
         .some(({ visibleAtMs }) => visibleAtMs <= clock.now()),
   };
   controls.set(outcomes, control);
-  const clock = createTestClock(options.now?.getTime() ?? Date.now(), () => control.interference !== undefined);
+  const startMs = options.now?.getTime() ?? Date.now();
+  const clock = createTestClock(startMs, () => control.interference !== undefined);
   const queues = createQueues(clock, (message) => {
     if (message.queue === QUEUES.outbox.name) messages.push(describeMessage(message));
   });
@@ -81,6 +82,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   const restores = [environment.close];
   let requests = 0;
   let isClosed = false;
+  let warnsAboutWindow = options.dedupWindowDays === undefined;
 
   async function close(): Promise<void> {
     isClosed = true;
@@ -126,6 +128,10 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
       const untilMs = clock.now() + ms;
       const ran = await runUntil(untilMs);
       clock.reach(untilMs);
+      if (warnsAboutWindow && untilMs - startMs > DEPLOYED_WINDOW_MS) {
+        warnsAboutWindow = false;
+        console.warn(WINDOW_WARNING);
+      }
       return ran;
     },
     redrive() {

@@ -47,6 +47,22 @@ describe('testReceiver', () => {
     expect(receiver.messages).toEqual([{ topic: 'credited', payload: { gift: '🎁' } }]);
   });
 
+  it.each([
+    ['once with the default window', {}, 1],
+    ['never with a window of 14 days', { dedupWindowDays: 14 }, 0],
+    ["never with the window 'forever'", { dedupWindowDays: 'forever' }, 0],
+  ] as const)('warns about advancing past 14 days %s', async (_title, options, times) => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    await using receiver = await receiverWith(credit, options);
+    await receiver.advance(hours(14 * 24));
+    expect(warn).not.toHaveBeenCalled();
+
+    expect([await receiver.advance(1), await receiver.advance(hours(24))]).toEqual([[], []]);
+
+    expect(warn.mock.calls).toEqual(Array(times).fill([expect.stringContaining('dedupWindowDays: 14')]));
+  });
+
   it('runs a queued source on drain, including a body too large for SQS', async () => {
     await using receiver = await receiverWith(credit);
     const body = { action: 'opened', text: 'x'.repeat(1_100_000) };
