@@ -23,6 +23,8 @@ export type { OncehookProps, ReceiverMetricOptions, SettingsProps, TableAccess }
  *   entry: 'lambda/webhooks.ts',
  *   tables: { orders: this.orders },
  *   secrets: { mail: this.mailKey },
+ *   alarmEmail: 'oncall@example.com',
+ *   history: true,
  * });
  * bucket.grantRead(hooks);
  *
