@@ -190,6 +190,10 @@ describe('a project made by init', () => {
         withInvalidMessage: { error: 'KeyError', total: 5 },
         withCancelledWrite: { error: 'TransactionCanceledException', total: 5 },
         concurrently: { error: null, total: 100 },
+        withTwin: { error: null, total: 100 },
+        withOtherType: { error: null, total: 100 },
+        withOtherCurrency: { error: 'TransactionCanceledException', total: 100 },
+        withoutId: { error: 'ValueError', total: 100 },
       });
     });
   });

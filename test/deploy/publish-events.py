@@ -28,7 +28,7 @@ socket.getaddrinfo = lambda host, *rest: resolve("127.0.0.1" if host.endswith(".
 
 def deliver(n):
     event_id, now = f"evt_published_{n}", int(time.time())
-    invoice = {"customer": f"cus_{n % 5}", "amount_paid": 1}
+    invoice = {"id": f"in_{n}", "customer": f"cus_{n % 5}", "currency": "usd", "amount_paid": 1}
     body = json.dumps({"id": event_id, "type": "invoice.finalized", "livemode": False, "data": {"object": invoice}})
     signature = hmac.new(secret, f"{now}.{body}".encode(), "sha256").hexdigest()
     headers = {"content-type": "application/json", "stripe-signature": f"t={now},v1={signature}"}

@@ -6,6 +6,7 @@ Stdin has the reader's `code`, the bus events `routed`, and the queue's messages
 import json
 import os
 import sys
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 given = json.load(sys.stdin)
@@ -58,10 +59,23 @@ def concurrently():
         call.result()
 
 
+def with_new_event(event_type="invoice.paid", **change):
+    """Sends the first invoice again, with changes, as an event that has its own ID and key."""
+    payload = json.loads(direct[0]["body"])
+    payload.update(id="evt_new", type=event_type)
+    payload["data"]["object"].update(change)
+    key = {"stringValue": uuid.uuid4().hex * 2}
+    from_queue([{"body": json.dumps(payload), "messageAttributes": {"id": key}}])
+
+
 create_table("accounts", "accountId")
 stages = {"withoutTable": stage(lambda: from_queue(direct[:10]))}
 create_table("keys", "id")
 stages["withInvalidMessage"] = stage(lambda: from_queue([*direct[:5], {**direct[5], "body": "{}"}, *direct[6:10]]))
 stages["withCancelledWrite"] = stage(with_cancelled_write)
 stages["concurrently"] = stage(concurrently)
+stages["withTwin"] = stage(with_new_event)
+stages["withOtherType"] = stage(lambda: with_new_event("invoice.payment_succeeded"))
+stages["withOtherCurrency"] = stage(lambda: with_new_event(id="in_yen", currency="jpy"))
+stages["withoutId"] = stage(lambda: with_new_event(id=None))
 print(json.dumps(stages))

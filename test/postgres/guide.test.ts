@@ -26,6 +26,27 @@ it("the guide's sample test passes with its sample handler", () => {
   expect(status, stderr).toBe(0);
 });
 
+it("the guide's handler credits twins once, and nothing for a free invoice, another currency or a missing ID", () => {
+  const more = `
+    const invoices = [{}, { id: 'in_2', amount_paid: 0 }, { id: 'in_3', currency: 'jpy' }, { id: undefined }];
+    for (const [n, change] of invoices.entries()) {
+      const object = { id: 'in_1', customer: 'cus_1', currency: 'eur', amount_paid: 49, ...change };
+      await receiver.send('stripe', { id: 'evt_more_' + n, type: 'invoice.paid', data: { object } });
+    }
+    await receiver.drain();
+    assert.deepEqual(receiver.parked.map(({ id }) => id).sort(), ['evt_more_2', 'evt_more_3']);
+    assert.equal(receiver.messages.length, 1);
+  `;
+  const cwd = writeProject({
+    'lambda/webhooks.ts': sampleWith('creditInvoice'),
+    'test/sample.js': sampleWith('PGlite').replace('assert.deepEqual(', `${more}$&`),
+  });
+
+  const { status, stderr } = spawnSync(process.execPath, ['test/sample.js'], { cwd, encoding: 'utf8' });
+
+  expect(status, stderr).toBe(0);
+});
+
 it("the guide's grants let another user change Oncehook's tables", async () => {
   await resetDatabase(servers());
   const prune = 'set role app_user; delete from oncehook.oncehook_events where key is null; reset role';

@@ -114,16 +114,18 @@ const sourcesFor = (provider: oncehook.ProviderPreset) => (url: string) =>
     shop: { provider, on: { '*': oncehook.forward(url, { secret: 'app', exactlyOnce: true }) } },
   });
 
+const invoicePaid = (id: string, change = {}): object => ({
+  id,
+  object: 'event',
+  type: 'invoice.paid',
+  data: { object: { id: 'in_1', customer: 'a', currency: 'usd', amount_paid: 100, ...change } },
+});
+
 const STRIPE = {
   path: '/api/stripe',
   source: 'stripe',
   sources: sourcesOfGuide,
-  body: {
-    id: 'evt_1',
-    object: 'event',
-    type: 'invoice.paid',
-    data: { object: { customer: 'a', amount_paid: 100 } },
-  } as object,
+  body: invoicePaid('evt_1'),
   delivery: {},
 };
 const NEXT = [join(import.meta.dirname, 'node_modules/next/dist/bin/next'), 'start', '--hostname', '127.0.0.1'];
@@ -208,6 +210,17 @@ describe.each(SAMPLES)('the $name sample', (sample) => {
     expect([await stored(), receiver.parked]).toEqual([[[100], [100]], []]);
     expect(marks.filter((mark) => String(mark).includes('applied'))).toEqual(['v1 applied', 'v1 already-applied']);
   });
+});
+
+it('the billing sample credits twins once, and parks a second currency and an invoice without an ID', async () => {
+  const { receiver } = await start(served('express'));
+
+  for (const [n, change] of [{}, {}, { id: 'in_2', currency: 'jpy' }, { id: undefined }].entries())
+    await receiver.send('stripe', invoicePaid(`evt_${n}`, change));
+  await receiver.drain();
+
+  expect(await stored()).toEqual([[100], [100]]);
+  expect(receiver.parked.map(({ id }) => id).toSorted()).toEqual(['evt_2', 'evt_3']);
 });
 
 it('the catch-all sample still serves requests to paths other than the webhook', async () => {

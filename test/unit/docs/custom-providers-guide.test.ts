@@ -4,17 +4,23 @@ import { createRequire } from 'node:module';
 import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import * as oncehook from '../../../lambda/oncehook.ts';
+import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { anOperatorOf } from '../cli/secret/an-operator-of.ts';
 import { blocksOf, rowsOf } from './pages.ts';
 
-/** Runs the sample that exports `name`, and returns that preset. */
-function presetOf(name: string): oncehook.AnyPreset {
-  const sample = blocksOf('docs/guides/custom-providers.md').find(({ code }) => code.includes(`const ${name} =`));
+/** Runs the sample that declares `name`, and returns its exports. */
+function exportsOf(name: string) {
+  const sample = blocksOf('docs/guides/custom-providers.md').find(({ code }) => code.includes(`const ${name}`));
   const { code } = transformSync(sample?.code ?? '', { loader: 'ts', format: 'cjs' });
-  const load = (id: string): unknown => (id === 'oncehook' ? oncehook : createRequire(import.meta.url)(id));
-  return new Function('module', 'require', `${code}\nreturn module.exports;`)({}, load)[name];
+  function load(id: string): unknown {
+    if (id === './woocommerce.ts') return exportsOf('wooCommerce');
+    return id === 'oncehook' ? oncehook : createRequire(import.meta.url)(id);
+  }
+  return new Function('module', 'require', `${code}\nreturn module.exports;`)({}, load);
 }
+
+const presetOf = (name: string): oncehook.AnyPreset => exportsOf(name)[name];
 
 async function receiverOf(provider: oncehook.AnyPreset, secrets: readonly string[]) {
   const types: string[] = [];
@@ -122,6 +128,51 @@ it('the WooCommerce example answers the ping, and keeps apart two orders of one 
 
   expect(await order(9, 'ecezDQ2CEu33HE19ryq+ZjwwJKbhNnWpawVyeHB4NEw=')).toBe(401);
   expect(types).toEqual(['order.created', 'order.created']);
+});
+
+describe('the WooCommerce source', () => {
+  const tables = { orders: { partitionKey: 'id' }, balances: { partitionKey: 'customer', sortKey: 'currency' } };
+  const aShop = () => testReceiver({ sources: exportsOf('creditOrder').sources, tables, dedupWindowDays: 14 });
+  const order = { id: 1001, status: 'completed', customer_id: 7, currency: 'EUR', total: '25.10' };
+  const delivery = (id: string) => ({
+    headers: { 'x-wc-webhook-topic': 'order.updated', 'x-wc-webhook-delivery-id': id },
+  });
+
+  it('credits an order once in every schedule of two edits', async () => {
+    await testSchedules({
+      receiver: aShop,
+      events: ['d1', 'd2'].map((id) => ({ source: 'shop', body: order, ...delivery(id) })),
+      check: (receiver) => expect(receiver.items('balances')).toMatchObject([{ balance: 25.1 }]),
+    });
+  });
+
+  it('credits no later edit, unfinished order or guest, keeps currencies apart, and parks an order without an ID', async () => {
+    await using receiver = await aShop();
+    const others = [
+      { id: 2, status: 'pending' },
+      { id: 3, customer_id: 0 },
+      { id: 4, currency: 'JPY', total: '900' },
+    ];
+
+    for (const [n, change] of [{}, {}, ...others, { id: undefined }].entries()) {
+      await receiver.send('shop', { ...order, ...change }, delivery(`d${n}`));
+      await receiver.advance(n === 0 ? oncehook.hours(20 * 24) : 0);
+    }
+
+    expect(receiver.items('balances')).toEqual([
+      { customer: '7', currency: 'EUR', balance: 25.1 },
+      { customer: '7', currency: 'JPY', balance: 900 },
+    ]);
+    expect(receiver.parked).toHaveLength(1);
+  });
+
+  it('tags an order and its customer differently although their numbers are equal, and no guest', () => {
+    const { tags } = exportsOf('creditOrder').sources.get('shop');
+
+    expect(tags({ type: 'order.updated', body: { ...order, id: 7 } })).toEqual(['order-7', 'customer-7']);
+    expect(tags({ type: 'order.updated', body: { ...order, customer_id: 0 } })).toEqual(['order-1001']);
+    expect(tags({ type: 'customer.updated', body: { id: 7 } })).toEqual(['customer-7']);
+  });
 });
 
 it('the Okta example passes the one-time verification, and applies each event of a batch once', async () => {

@@ -80,29 +80,32 @@ describe('the `id` examples in docs/reference/providers.md', () => {
   }
 
   it('identify a push by signed fields, and keep apart pushes that move a branch back and forth', () => {
-    const push = (delivery: string, before: string, after: string, pushed_at: number) =>
+    const push = (delivery: string, before: string, after: string, pushed_at: number, id = 1) =>
       nameOf(
         'github',
         { 'x-github-event': 'push', 'x-github-delivery': delivery },
-        { ref: 'refs/heads/live', before, after, repository: { pushed_at } },
+        { ref: 'refs/heads/live', before, after, repository: { id, pushed_at } },
       );
 
     const forth = push('d-1', 'a', 'b', 1);
 
     expect(push('forged', 'a', 'b', 1)).toBe(forth);
     expect(new Set([forth, push('d-2', 'b', 'a', 2), push('d-3', 'a', 'b', 3)]).size).toBe(3);
+    expect(push('d-5', 'a', 'b', 1, 2), 'the same push to another repository').not.toBe(forth);
     expect(nameOf('github', { 'x-github-event': 'ping', 'x-github-delivery': 'd-4' }, {})).toBe('d-4');
   });
 
   it('identify a paid order by signed fields, and other events by their event ID', () => {
-    const paid = (eventId: string, topic: string) =>
+    const paid = (eventId: string, topic: string, change = {}) =>
       nameOf(
         'shopify',
         { 'x-shopify-topic': topic, 'x-shopify-event-id': eventId },
-        { id: 7, updated_at: '2026-12-01T08:00:00Z' },
+        { id: 7, updated_at: '2026-12-01T08:00:00Z', ...change },
       );
 
     expect(paid('forged', 'orders/paid')).toBe(paid('e-1', 'orders/paid'));
+    expect(paid('e-2', 'orders/paid', { updated_at: '2026-12-01T08:00:01Z' })).toBe(paid('e-1', 'orders/paid'));
+    expect(paid('e-2', 'orders/paid', { id: undefined })).not.toBe(paid('e-1', 'orders/paid', { id: undefined }));
     expect(paid('e-2', 'orders/updated')).not.toBe(paid('e-1', 'orders/updated'));
   });
 });

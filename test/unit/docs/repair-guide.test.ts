@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { defineSources, type Handler, type Source, type Sources, stripe } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { createChance } from '../../chaos/chance.ts';
@@ -40,6 +40,38 @@ it("the page's tests pass, with duplicated, concurrent and crashing events", asy
   for (const test of tests) await test();
 });
 
+/** A receiver with the page's sources, and a function that sends an event about an object of `cus_1`. */
+async function aReceiver() {
+  const { sources } = await import(join(folder, 'lambda/webhooks.ts'));
+  const tables = { accounts: { partitionKey: 'accountId' }, payments: { partitionKey: 'invoice' } };
+  const receiver = await testReceiver({ sources, tables });
+  onTestFinished(receiver.close);
+  const send = (id: string, type: string, object: object) =>
+    receiver.send('stripe', { id, type, data: { object: { customer: 'cus_1', currency: 'usd', ...object } } });
+  return { receiver, send };
+}
+
+const paid = (change = {}) => ['invoice.paid', { id: 'in_1', amount_paid: 8000, ...change }] as const;
+const note = (change = {}) =>
+  ['credit_note.created', { id: 'cn_1', invoice: 'in_1', amount: 2000, post_payment_amount: 2000, ...change }] as const;
+
+it.each([
+  ['twins of a payment and of a refund', [paid(), paid(), note(), note()], 6000, []],
+  ['a credit note from before the payment', [note({ post_payment_amount: 0 }), paid()], 8000, []],
+  ['a credit note that settles its invoice', [paid({ amount_paid: 0 }), note({ post_payment_amount: 0 })], 0, []],
+  ['a refund of more than was paid', [paid({ amount_paid: 500 }), note(), note({ id: 'cn_2' })], 0, []],
+  ['a second currency', [paid(), paid({ id: 'in_2', currency: 'jpy' })], 8000, ['evt_1']],
+  ['objects without an ID', [paid(), paid({ id: undefined }), note({ id: undefined })], 8000, ['evt_1', 'evt_2']],
+])("the page's handlers leave the right balance after %s", async (_name, events, balance, parked) => {
+  const { receiver, send } = await aReceiver();
+
+  for (const [n, [type, object]] of events.entries()) await send(`evt_${n}`, type, object);
+  await receiver.drain();
+
+  expect(receiver.items('accounts')).toEqual([{ accountId: 'cus_1', balance }]);
+  expect(receiver.parked).toMatchObject(parked.map((id) => ({ id })));
+});
+
 it.each([
   ['a full refund before it', [100, 'repair'], 0],
   ['two refunds before it', [20, 30, 'repair'], 50],
@@ -47,18 +79,14 @@ it.each([
   ['a full refund after it', ['repair', 100], 0],
   ['no refund', ['repair'], 100],
 ])("the page's repair leaves the right balance with %s", async (_name, steps, balance) => {
-  const { sources } = await import(join(folder, 'lambda/webhooks.ts'));
-  const tables = { accounts: { partitionKey: 'accountId' }, payments: { partitionKey: 'invoice' } };
-  await using receiver = await testReceiver({ sources, tables });
-  const send = (id: string, type: string, object: object) =>
-    receiver.send('stripe', { id, type, data: { object: { customer: 'cus_1', ...object } } });
+  const { receiver, send } = await aReceiver();
   await send('evt_1', 'invoice.paid', { id: 'in_1', amount_paid: 100 });
   receiver.seed('payments', { invoice: 'in_1', cents: 100, credits: 1000 });
   receiver.seed('accounts', { accountId: 'cus_1', balance: 1000 });
 
   for (const amount of steps) {
     if (amount === 'repair') receiver.repair('tenfold-credit', 'stripe');
-    else await send(`evt_${amount}`, 'credit_note.created', { invoice: 'in_1', amount });
+    else await send(`evt_${amount}`, ...note({ id: `cn_${amount}`, post_payment_amount: amount }));
     await receiver.drain();
   }
 
@@ -113,7 +141,12 @@ it("the page's commands correct the bad release, and then replay an event of ano
   async function release(name: string, sources: Sources, ...ids: readonly string[]): Promise<void> {
     h.release(name, sources);
     for (const id of ids)
-      await h.deliver(id, 'invoice.paid', { data: { object: { id, customer: id, amount_paid: 49 } } }, 'stripe');
+      await h.deliver(
+        id,
+        'invoice.paid',
+        { data: { object: { id, customer: id, currency: 'usd', amount_paid: 49 } } },
+        'stripe',
+      );
   }
   await release(
     '3f9a1c',
@@ -179,13 +212,14 @@ it('the page undoes an interrupted wrong repair of 200 invoices, among concurren
   const left = Array.from({ length: 201 }, () => 100);
   const send = (id: string, type: string, n: number, object: object) =>
     h.deliver(id, type, { data: { object: { customer: `cus_${n % 20}`, ...object } } }, 'stripe');
-  const pay = (n: number) => send(`in_${n}`, 'invoice.paid', n, { id: `in_${n}`, amount_paid: 100 });
+  const pay = (n: number) => send(`in_${n}`, 'invoice.paid', n, { id: `in_${n}`, currency: 'usd', amount_paid: 100 });
   /** Refunds half of an invoice, and delivers that twice. */
   async function refund(n: number): Promise<void> {
     const cents = left[n] ?? 0;
     if (cents === 0) return;
     left[n] = cents - 50;
-    const deliver = () => send(`cn_${n}_${cents}`, 'credit_note.created', n, { invoice: `in_${n}`, amount: 50 });
+    const id = `cn_${n}_${cents}`;
+    const deliver = () => send(id, 'credit_note.created', n, { id, invoice: `in_${n}`, post_payment_amount: 50 });
     await Promise.all([deliver(), deliver()]);
   }
   /** Lets two workers race with a refund of one of the first 80 invoices, `rounds` times or until the queue is empty. */

@@ -28,7 +28,14 @@ const commandsUnder = (heading: string): readonly (readonly string[])[] =>
   );
 
 const tables = { shops: { partitionKey: 'id' }, balances: { partitionKey: 'tenant', sortKey: 'customer' } };
-const order = (id: number, amount: number) => ({ id, event: 'order.paid', customer: 'c1', amount });
+const order = (id: number, amount: number) => ({
+  id,
+  event: 'order.paid',
+  order: `o${id}`,
+  customer: 'c1',
+  currency: 'eur',
+  amount,
+});
 
 it('each shop credits its own customer once, in every order, with duplicates and crashes', async () => {
   const { sources } = await sampleUnder('Define the source');
@@ -49,6 +56,20 @@ it('each shop credits its own customer once, in every order, with duplicates and
       expect(Object.fromEntries(balances)).toEqual({ acme: 6, bolt: 70 });
     },
   });
+});
+
+it('a shop credits twins once, and parks a second currency and an order without an ID', async () => {
+  const { sources } = await sampleUnder('Define the source');
+  await using receiver = await testReceiver({ sources, tables });
+  receiver.seed('shops', { id: 'acme', secret: 'a' });
+
+  for (const [id, change] of [{}, {}, { order: 'o2', currency: 'jpy' }, { order: undefined }].entries())
+    await receiver.send('shop', { ...order(1, 5), id: `evt_${id}`, ...change }, { tenant: 'acme' });
+  await receiver.drain();
+
+  expect(receiver.items('balances')).toMatchObject([{ balance: 5, currency: 'eur' }]);
+  expect(receiver.parked.map(({ id }) => id).toSorted()).toEqual(['evt_2', 'evt_3']);
+  expect(sources.get('shop').tags({ body: order(1, 5) })).toEqual(['c1']);
 });
 
 it('the functions connect, rotate and remove one shop while another keeps working', async () => {
