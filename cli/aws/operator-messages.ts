@@ -15,11 +15,14 @@ import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-erro
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
-import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
-import { type MessageState, messageStateOf } from '../../lambda/core/inbox/message-state.ts';
+import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import type { OperatorAction } from '../../lambda/core/inbox/row-notes.ts';
+import { awaitsAttempt, isRunning, type RowState, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
+
+/** A message has no row before its first attempt, and after its row has expired. */
+export type MessageState = RowState | 'no-row';
 
 /** The result of an action on a message. */
 export interface MessageChange {
@@ -32,8 +35,7 @@ export interface MessageChange {
 /** Returns the write for a row, or `undefined` to leave the row as it is. */
 type Plan = (
   target: { readonly table: string; readonly token: string },
-  row: InboxRow | undefined,
-  state: MessageState,
+  found: { readonly row: InboxRow; readonly state: RowState } | undefined,
 ) => UpdateItemCommandInput | undefined;
 
 /** How many times a write is tried while the row keeps changing. After that, the message is reported as running. */
@@ -59,13 +61,14 @@ export function createOperatorMessages(dynamoTable: DynamoTable, createToken: ()
       }
     });
 
-  async function act(key: string, now: EpochMs, plan: Plan, lastAppliedAt?: EpochMs): Promise<MessageChange> {
+  async function act(key: string, now: EpochMs, plan: Plan, emittedAt?: EpochMs): Promise<MessageChange> {
     const token = createToken();
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const item = await get(encodeItem({ id: key }), true);
       const row = item === undefined ? undefined : decodeRow(item);
-      const found = messageStateOf(row, now, lastAppliedAt);
-      const input = plan({ table, token }, row, found);
+      const seen = row && { row, state: stateOf(row, { now, emittedAt }) };
+      const found = seen?.state ?? 'no-row';
+      const input = plan({ table, token }, seen);
       if (input === undefined) return { isChanged: false, found };
       if (await write(input, token)) return { isChanged: true, found };
     }
@@ -78,34 +81,32 @@ export function createOperatorMessages(dynamoTable: DynamoTable, createToken: ()
      * it is so old that it may have been applied and its row may have expired.
      */
     hold(message: CommittedMessage, action: OperatorAction, window: DedupWindow): Promise<MessageChange> {
-      const plan: Plan = (target, row, state) => {
+      const isTooOld = mayBeForgotten({ receivedAt: message.createdAt }, action.at, window);
+      const plan: Plan = (target, found) => {
+        if (found === undefined) return isTooOld ? undefined : buildCreateHeld(target, message, action);
+        const { row, state } = found;
         // A redrive has taken the dead letter, so only a hold lets the `dlq` commands find the message.
-        if (row !== undefined && state === 'parked')
+        if (state === 'parked')
           return (row.lastRedrive?.isCurrent === true ? buildHold : buildParkAgain)(target, row, action);
-        if (row !== undefined) return state === 'waiting' ? buildHold(target, row, action) : undefined;
-        const isTooOld = mayBeForgotten({ receivedAt: message.createdAt }, action.at, window);
-        return isTooOld ? undefined : buildCreateHeld(target, message, action);
+        return awaitsAttempt(state) ? buildHold(target, row, action) : undefined;
       };
-      return act(consumerKey(message.id), action.at, plan, message.lastAppliedAt);
+      return act(consumerKey(message.id), action.at, plan, message.emittedAt);
     },
     /** Grants a failed message one uncounted attempt, when it next returns. */
     retry: (key: string, now: EpochMs): Promise<MessageChange> =>
-      act(key, now, (target, row, state) =>
-        row?.status === 'failed' && state === 'waiting' ? buildRequestRetry(target, row) : undefined,
-      ),
+      act(key, now, (target, found) => (found?.state === 'failed' ? buildRequestRetry(target, found.row) : undefined)),
     /** Ends a hold. The message is attempted when it next returns, with all its attempts. */
     release: (key: string, now: EpochMs): Promise<MessageChange> =>
-      act(key, now, (target, row, state) =>
-        row !== undefined && state === 'held' ? buildReleaseHold(target, row) : undefined,
-      ),
+      act(key, now, (target, found) => (found?.state === 'held' ? buildReleaseHold(target, found.row) : undefined)),
     /**
      * Makes the consumer drop every copy of the message that exists now. It creates no row.
      *
      * @param createdAt The dead letter's `createdAt`, if there is one.
      */
     discard: (key: string, action: OperatorAction, createdAt?: EpochMs): Promise<MessageChange> =>
-      act(key, action.at, (target, row, state) => {
-        if (row === undefined || state === 'running' || state === 'finished') return undefined;
+      act(key, action.at, (target, found) => {
+        if (found === undefined || isRunning(found.state) || isFinished(found.row)) return undefined;
+        const { row } = found;
         // The operator's clock may be slow, so the discard also covers every time that AWS has given the message.
         const known = [createdAt, row.receivedAt, row.failedAt, row.discardedUpTo].map((time) => time ?? 0);
         return buildDiscardMessage(target, row, action, epochMs(Math.max(action.at, ...known)));

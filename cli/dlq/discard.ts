@@ -2,6 +2,7 @@
 
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
@@ -124,7 +125,7 @@ export async function requireNotApplied(
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     for (const [key, listed] of await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))) {
       if (listed.kind !== 'row' || !isPossiblyApplied(listed.record.row)) continue;
-      if (listed.record.row.discard?.isCurrent === true) continue;
+      if (stateOf(listed.record.row) === 'discarded') continue;
       if (!hasCapability(listed.record.row.store, 'holdsMessages')) continue;
       throw new UserError(
         `The PostgreSQL transaction of ${printable(key)} may have committed, and discarding would lose its messages. ` +

@@ -3,6 +3,7 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { isOnHold, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { repairNameOf } from '../../lambda/core/repair.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import { groupBy } from '../base/group-by.ts';
@@ -61,7 +62,7 @@ async function describeWaiting(
     const listed = rows.get(key);
     if (listed?.kind !== 'row') return [];
     const { row } = listed.record;
-    if (row.hold !== undefined) return [];
+    if (isOnHold(stateOf(row))) return [];
     const name = printable(each.identity);
     const [event, record] = [events?.get(eventKeyOf(each)), records?.get(key)];
     const isReplayed =

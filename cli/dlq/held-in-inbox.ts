@@ -8,7 +8,7 @@
 import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
-import { messageStateOf } from '../../lambda/core/inbox/message-state.ts';
+import { isOnHold, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
@@ -98,14 +98,15 @@ async function failedKeys({ inbox }: Services): Promise<readonly string[]> {
   return keys;
 }
 
-async function readHeld({ inbox, clock }: Services, keys: readonly string[]): Promise<readonly InboxRow[]> {
+async function readHeld({ inbox }: Services, keys: readonly string[]): Promise<readonly InboxRow[]> {
   const rows: InboxRow[] = [];
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     for (const listed of (await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))).values()) {
       if (listed.kind !== 'row') continue;
       const { row } = listed.record;
-      const isJustParked = messageStateOf(row, clock.now()) === 'parked' && row.operatorPark?.isCurrent === true;
-      if (row.hold !== undefined || isJustParked) rows.push(row);
+      const state = stateOf(row);
+      const isJustParked = state === 'parked' && row.operatorPark?.isCurrent === true;
+      if (isOnHold(state) || isJustParked) rows.push(row);
     }
   }
   return rows;

@@ -5,10 +5,12 @@
  * because a running attempt refuses the discard, and history must then stay as it is. After a crash between the steps,
  * the event is stopped but still listed. A redrive skips it, and a second discard removes it.
  */
+
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { isRunning, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { once } from '../../lambda/core/once.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
@@ -66,8 +68,9 @@ export function createRecordDiscard(
       if (row !== undefined && hasOtherRedrive(deadLetter, row)) return { kind: 'redriven' };
     }
     const { found } = await services.inbox.messages.discard(rowKey, action, createdAt);
-    if (found === 'running' || found === 'finished') return { kind: found };
     if (found === 'no-row') return NO_ROW;
+    if (isRunning(found)) return { kind: 'running' };
+    if (found === 'processed' || found === 'superseded') return { kind: 'finished' };
     return { kind: found === 'parked' && isHeld(message) ? 'just-parked' : 'stopped' };
   }
 
@@ -127,7 +130,7 @@ async function discardRow(
     if (isFinished(row)) return { kind: 'finished' };
     const spared = findSpared(row);
     if (spared !== undefined) return spared;
-    if (row.status === 'claimed' && (row.leaseUntil ?? 0) > clock.now()) break;
+    if (isRunning(stateOf(row, { now: clock.now() }))) break;
     const latest = epochMs(Math.max(at, row.failedAt ?? 0, row.discard?.at ?? 0));
     if (await inbox.discard(row, { at: latest, ...decision })) return { kind: 'stopped' };
   }

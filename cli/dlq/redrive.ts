@@ -12,6 +12,7 @@ import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-
 import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { isDiscardedCopy } from '../../lambda/core/inbox/message-verdict.ts';
+import { isOnHold, isRunning, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
@@ -141,7 +142,8 @@ async function sendMessage(
     const { found } = await inbox.messages.release(rowKey, clock.now());
     if (found === 'discarded') return { kind: 'discarded' };
     // The consumer has sent its dead letter since the DLQ was read, or is about to.
-    return found === 'parked' || found === 'running' ? { kind: 'recent' } : { kind: 'redriven', forced: false };
+    const isParked = found === 'parked' || (found !== 'no-row' && isRunning(found));
+    return isParked ? { kind: 'recent' } : { kind: 'redriven', forced: false };
   }
   const row = target === undefined ? await rowIfAvailable(inbox, rowKey) : undefined;
   const copy = { createdAt: createdAt ?? epochMs(0), bodyHash: sha256Hex(message.body) };
@@ -149,7 +151,7 @@ async function sendMessage(
   const forced = deadLetter.reason === 'expired';
   if (forced && options.processExpired !== true) return { kind: 'expired' };
   // Otherwise the consumer would park the redriven copy.
-  if (row?.hold !== undefined) await inbox.messages.release(rowKey, clock.now());
+  if (row !== undefined && isOnHold(stateOf(row))) await inbox.messages.release(rowKey, clock.now());
   await notePayload(inbox, row, deadLetter);
   await queue.send(toOutgoing(deadLetter, forced));
   return { kind: 'redriven', forced };

@@ -3,8 +3,10 @@
  * and its discard must not stop the replay. `inbox clear` counts too: it is the first step of a replay, and the only one
  * when the provider resends the event. A dead letter can also be the leftover of a redrive that is waiting.
  */
+
 import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { isOnHold, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import { type DeadLetter, isHeld, payloadHashOf } from './read-dead-letter.ts';
 
@@ -19,7 +21,7 @@ export function hasWaitingReplay({ message }: DeadLetter, row: InboxRow, record:
 export function hasWaitingReplayCopy(deadLetter: DeadLetter, row: InboxRow, event: InboxRow | undefined): boolean {
   const clearedAt = event?.clears?.at(-1)?.at;
   if (deadLetter.kind !== 'outbox' || event === undefined || clearedAt === undefined) return false;
-  if (isFinished(row) || row.hold !== undefined || event.status === 'parked') return false;
+  if (isFinished(row) || isOnHold(stateOf(row)) || event.status === 'parked') return false;
   if (row.status !== 'parked') return clearedAt >= (deadLetter.createdAt ?? 0);
   // A parked row does not change until the replay's copy is attempted. A later park or discard has stopped that copy.
   const stoppedAt = Math.max(row.failedAt ?? row.receivedAt, row.operatorPark?.at ?? 0, row.discardedUpTo ?? 0);
@@ -34,7 +36,7 @@ export function hasOtherRedrive(deadLetter: DeadLetter, row: InboxRow): boolean 
   const { lastRedrive, status } = row;
   const { message } = deadLetter;
   // The last two have no payload to compare.
-  if (row.hold !== undefined || isHeld(message) || isFromHistory(message)) return false;
+  if (isOnHold(stateOf(row)) || isHeld(message) || isFromHistory(message)) return false;
   const sentAt = message.sentAt ?? Infinity;
   const isAttempted = status === 'failed' || status === 'claimed';
   // A redrive that found no row left no note, but its first attempt records its time. A discard sets that time too.

@@ -1,6 +1,7 @@
 import { METRICS } from '../../lambda/contract.ts';
 import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { LONGEST_SLOT_WAIT } from '../../lambda/core/queue/wait-state.ts';
 import { originalSource, STOPPED } from '../../lambda/core/repair.ts';
@@ -84,7 +85,7 @@ const isStoppedRepair = ({ lastError }: InboxRecord): boolean => lastError?.name
 
 /** An operator stopped these repairs, so they are no outage. They remain to be discarded or redriven. */
 function checkStopped(parked: readonly InboxRecord[]): readonly Finding[] {
-  const stopped = parked.filter((each) => isStoppedRepair(each) && each.row.discard?.isCurrent !== true);
+  const stopped = parked.filter((each) => isStoppedRepair(each) && stateOf(each.row) === 'parked');
   return [...groupBy(stopped, ({ row }) => withoutTenant(row.source))].map(([source, { length }]) => {
     const discard = suggestInResult(`dlq discard --source ${source} --because stopped --reason TEXT`);
     return warn(

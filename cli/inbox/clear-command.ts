@@ -1,7 +1,9 @@
 /** Runs `inbox clear`: the preview, the confirmation and the output. */
+
 import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { HistoryEntry } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { printableInResult } from '../base/printable.ts';
@@ -54,7 +56,7 @@ export async function clear(named: EventName, options: ClearOptions, context: Co
   await confirm(terminal, `Clear ${nameOf(record.row)}?`, options.yes === true);
   const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
   // A discarded message has no dead letter to redrive.
-  const isGone = sourceName === OUTBOX_SOURCE && record.row.discard?.isCurrent === true;
+  const isGone = sourceName === OUTBOX_SOURCE && stateOf(record.row) === 'discarded';
   const advice = isGone ? 'replay its event' : redeliveryAdvice(source, record.row.eventId);
   return reportClear(record.row, entry, advice, options, context);
 }

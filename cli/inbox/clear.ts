@@ -13,12 +13,13 @@ import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { isRunning, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { forTenant, tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
-import { toIso } from '../../lambda/core/time.ts';
+import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { ifJson } from '../base/invocation.ts';
@@ -33,16 +34,16 @@ import { type AuditInfo, requireAuditInfo } from '../toolkit/confirm.ts';
  *
  * @throws UserError if the row only marks an earlier ID of another event, is already cleared, or has an active lease.
  */
-export function requireClearable({ row }: InboxRecord, now: number): void {
+export function requireClearable({ row }: InboxRecord, now: EpochMs): void {
   if (row.markerOf !== undefined) {
     throw new UserError(`This row marks an earlier ID of ${printable(row.markerOf)}. Clear that event instead.`);
   }
   if (row.status === 'cleared') {
     throw new UserError('The event is already cleared, so its next delivery will be applied. Nothing was changed.');
   }
-  if (row.status === 'claimed' && row.leaseUntil !== undefined && row.leaseUntil > now) {
+  if (isRunning(stateOf(row, { now }))) {
     throw new UserError(
-      `An attempt may be running until ${toIso(row.leaseUntil)}. Try again after that. Nothing was changed.`,
+      `An attempt may be running until ${toIso(row.leaseUntil ?? now)}. Try again after that. Nothing was changed.`,
     );
   }
 }
@@ -102,12 +103,10 @@ export function suggestRedrive({ source, eventId }: Pick<InboxRow, 'source' | 'e
 export const ORDERED_REPLAY =
   'Its rule has order: if its resource has a newer event, it will be superseded and write NOTHING. Do not undo its writes; replay the newest event.';
 
-function statusConsequence(
-  { key, source, eventId, status, attempts, appliedAs, discard }: InboxRow,
-  processedAt: string | undefined,
-  hasOrder: boolean,
-): readonly string[] {
-  switch (status) {
+function statusConsequence(row: InboxRow, processedAt: string | undefined, hasOrder: boolean): readonly string[] {
+  const { key, source, eventId, attempts, appliedAs } = row;
+  const state = stateOf(row);
+  switch (state) {
     case 'processed':
       return [
         `The event was APPLIED${processedAt === undefined ? '' : ` at ${processedAt}`}. ${hasOrder ? ORDERED_REPLAY : 'Its writes will be made again.'}`,
@@ -122,23 +121,24 @@ function statusConsequence(
               `also clear the name: ${suggest('inbox clear --reason TEXT', forTenant(source === OUTBOX_SOURCE ? ALSO_MESSAGE_SOURCE : ALSO_SOURCE, tenantOfKey(key)), 'NAME')}`,
             `If you have corrected the name, it will be applied. ${printable(appliedAs)} holds only the old name, so a true twin of that event would now apply its change AGAIN.`,
           ];
+    case 'discarded':
+    case 'emitted':
+      return source === OUTBOX_SOURCE
+        ? ['The message was discarded, and its copies may be gone. Clearing does not send it again: replay its event.']
+        : ['The event was discarded.'];
     case 'parked':
-      if (discard?.isCurrent === true) {
-        return source === OUTBOX_SOURCE
-          ? [
-              'The message was discarded, and its copies may be gone. Clearing does not send it again: replay its event.',
-            ]
-          : ['The event was discarded.'];
-      }
       return [`The event is parked. To retry it without the provider, use: ${suggestRedrive({ source, eventId })}`];
     case 'failed':
+    case 'held':
       return [`The event can already be retried. Its ${attempts} attempts will no longer count.`];
-    case 'claimed':
+    case 'running':
+    case 'crashed':
+    case 'parking':
       return ['The last attempt timed out or crashed. If it is still running, it loses its claim.'];
     case 'cleared':
       return [];
     default:
-      return assertNever(status);
+      return assertNever(state);
   }
 }
 

@@ -12,6 +12,7 @@ import {
   type InboxStatus,
   MAX_ROW_TYPE_CHARACTERS,
 } from '../../lambda/core/inbox/inbox-row.ts';
+import { stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isRepairSource, originalSource, repairNameOf } from '../../lambda/core/repair.ts';
@@ -123,8 +124,7 @@ export function statusOf({ record, inbox }: KnownEvent): EventStatus {
 }
 
 /** A discarded row is stored as `parked`, so that earlier releases honor the discard. */
-export const statusOfRow = ({ status, discard }: InboxRow): EventStatus =>
-  discard?.isCurrent === true ? 'discarded' : status;
+export const statusOfRow = (row: InboxRow): EventStatus => (stateOf(row) === 'discarded' ? 'discarded' : row.status);
 
 const isRedriven = ({ redrivenAt = epochMs(0) }: HistoryRecord, inbox: InboxRecord | undefined): boolean =>
   inbox?.row.status === 'parked' && redrivenAt >= (inbox.row.failedAt ?? 0);

@@ -1,8 +1,8 @@
 /** Finds out what became of an event's messages. Its inbox row lists their topics, so this needs no history. */
 import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
-import { mayFollowDiscard } from '../../lambda/core/inbox/message-state.ts';
-import { epochMs } from '../../lambda/core/time.ts';
+import { type RowState, stateOf } from '../../lambda/core/inbox/row-state.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { ifJson } from '../base/invocation.ts';
 import { suggest } from '../base/suggest.ts';
 import type { EventMessage } from '../base/views.ts';
@@ -13,14 +13,24 @@ import { type EventDetail, type EventSummary, type KnownEvent, summaryOf } from 
 export const MESSAGE_STATUSES = ['emitted', 'claimed', 'failed', 'parked', 'discarded', 'cleared', 'consumed'] as const;
 export type MessageStatus = (typeof MESSAGE_STATUSES)[number];
 
-/** The status of a message, given the consumer's inbox row. A held message reads `parked`, because `dlq` acts on it. */
-export function messageStatusOf(record: InboxRecord | undefined): MessageStatus {
-  if (record === undefined) return 'emitted';
-  const { status, hold, discard } = record.row;
-  if (discard?.isCurrent === true) return 'discarded';
-  if (hold !== undefined) return 'parked';
-  return status === 'processed' || status === 'superseded' ? 'consumed' : status;
-}
+/** A held message is `parked`, because the `dlq` commands act on it. */
+const STATUS_IN: Readonly<Record<RowState, MessageStatus>> = {
+  running: 'claimed',
+  crashed: 'claimed',
+  failed: 'failed',
+  held: 'parked',
+  parking: 'parked',
+  parked: 'parked',
+  discarded: 'discarded',
+  emitted: 'emitted',
+  cleared: 'cleared',
+  processed: 'consumed',
+  superseded: 'consumed',
+};
+
+/** The status of a message, given the consumer's inbox row. */
+export const messageStatusOf = (record: InboxRecord | undefined, emittedAt?: EpochMs): MessageStatus =>
+  record === undefined ? 'emitted' : STATUS_IN[stateOf(record.row, { emittedAt })];
 
 /** Keeps the events that have a message with this status, with one request per 100 messages. */
 export async function withMessageStatus<Event extends KnownEvent>(
@@ -82,8 +92,8 @@ export async function withConsumerStatus<Event extends EventSummary & Partial<Pi
  */
 function mayBeQueued({ row }: InboxRecord, processedAt: string | null | undefined): boolean {
   if (processedAt === undefined) return false;
-  if (row.discard?.isCurrent !== true) return row.status === 'parked';
-  return processedAt !== null && mayFollowDiscard(row, epochMs(Date.parse(processedAt)));
+  const state = stateOf(row, { emittedAt: processedAt === null ? undefined : epochMs(Date.parse(processedAt)) });
+  return state === 'parked' || state === 'emitted';
 }
 
 /** Like {@link withConsumerStatus} for one event, and also locates the messages that no consumer has claimed. */

@@ -8,7 +8,6 @@ import { mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import { consumerKey, eventOfMessage, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
-import { mayFollowDiscard } from '../../lambda/core/inbox/message-state.ts';
 import { once } from '../../lambda/core/once.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
@@ -27,8 +26,8 @@ export interface UnfinishedMessage {
   readonly status: MessageStatus;
   /** When its event was first applied or, if that is unknown, when the message was sent. */
   readonly createdAt: EpochMs;
-  /** When its event was last applied, if that is known. */
-  readonly lastAppliedAt?: EpochMs | undefined;
+  /** When its event last emitted it, if that is known. */
+  readonly emittedAt?: EpochMs | undefined;
   /** The consumer's row. It is absent until the message has had an attempt or has been parked. */
   readonly inbox: InboxRecord | undefined;
   /** Set if it has no row, but may have had one that expired: its event was first applied before the dedup window. */
@@ -148,9 +147,9 @@ function createReadListed(
       const commits = commitsOf(event);
       const createdAt = commits[0] ?? now;
       if (inbox !== undefined && !isExpired(inbox.row, now)) {
-        const lastAppliedAt = commits.at(-1);
-        const status = mayFollowDiscard(inbox.row, lastAppliedAt) ? 'emitted' : messageStatusOf(inbox);
-        found.push({ id, topic, createdAt, lastAppliedAt, status, inbox });
+        const emittedAt = commits.at(-1);
+        const status = messageStatusOf(inbox, emittedAt);
+        found.push({ id, topic, createdAt, emittedAt, status, inbox });
         continue;
       }
       const window = await readWindow();

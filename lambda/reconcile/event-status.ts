@@ -5,6 +5,7 @@ import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { ListedRow } from '../core/inbox/inbox-record.ts';
+import { stateOf } from '../core/inbox/row-state.ts';
 import { checksOrderAtCommit } from '../core/inbox/store-capabilities.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
 import { isWanted } from '../receive/rule-for.ts';
@@ -39,7 +40,8 @@ export function outcomeOfRow(listed: ListedRow, now: EpochMs): ReconcileOutcome 
   if (listed.kind === 'unreadable') return { is: 'failed', why: `its record is unreadable: ${listed.reason}` };
   const { row, lastError, history } = listed.record;
   const error = lastError === undefined ? '' : `${lastError.name}: ${lastError.message}`;
-  switch (row.status) {
+  const state = stateOf(row, { now });
+  switch (state) {
     case 'processed':
       return { is: 'applied', why: '' };
     case 'superseded': {
@@ -47,18 +49,23 @@ export function outcomeOfRow(listed: ListedRow, now: EpochMs): ReconcileOutcome 
       const by = row.appliedAs === undefined ? newer : `applied as ${row.appliedAs}`;
       return { is: 'superseded', why: by };
     }
-    case 'claimed':
-      return row.leaseUntil !== undefined && row.leaseUntil > now
-        ? { is: 'running', why: `until ${toIso(row.leaseUntil)} at the latest` }
-        : { is: 'failed', why: 'the last attempt crashed or timed out' };
+    case 'running':
+      return { is: 'running', why: `until ${toIso(row.leaseUntil ?? now)} at the latest` };
+    case 'crashed':
+      return { is: 'failed', why: 'the last attempt crashed or timed out' };
     case 'failed':
+    case 'emitted':
       return { is: 'failed', why: `${error}; it will be retried` };
+    case 'held':
+    case 'parking':
     case 'parked':
-      return row.discard?.isCurrent === true ? DISCARDED : { is: 'parked', why: error };
+      return { is: 'parked', why: error };
+    case 'discarded':
+      return DISCARDED;
     case 'cleared':
       return { is: 'cleared', why: `by ${history.at(-1)?.by}; the next delivery will be applied` };
     default:
-      return assertNever(row.status);
+      return assertNever(state);
   }
 }
 

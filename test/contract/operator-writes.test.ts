@@ -50,7 +50,7 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     const { inbox } = await make();
     const key = consumerKey(aMessage.id);
     const action = { at: T0, by: 'ada', reason: 'wrong' };
-    const message = { ...aMessage, createdAt: T0, lastAppliedAt: plus(T0, 1) };
+    const message = { ...aMessage, createdAt: T0, emittedAt: plus(T0, 1) };
     await inbox.messages.hold(message, action, 'forever');
     await inbox.messages.discard(key, action);
     const seen = await inbox.read(key);

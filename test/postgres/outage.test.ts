@@ -100,7 +100,7 @@ it('a held message that SQL has already committed is marked as processed instead
   await outage.runFor(0.25);
   outage.stage.intercept(undefined);
 
-  expect(await holdMessage(outage, 600_000)).toEqual({ isChanged: true, found: 'waiting' });
+  expect(await holdMessage(outage, 600_000)).toEqual({ isChanged: true, found: 'failed' });
   await outage.runFor(2);
 
   expect([outage.parked(), await outage.pending(), await outage.totals()]).toEqual([[], 0, [2, 2]]);

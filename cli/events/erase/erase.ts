@@ -6,6 +6,7 @@ import {
 } from '../../../lambda/core/history/history-record.ts';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { isFinished } from '../../../lambda/core/inbox/inbox-row.ts';
+import { stateOf } from '../../../lambda/core/inbox/row-state.ts';
 import { days, plus } from '../../../lambda/core/time.ts';
 import { type SourceFilter, sourceFlags } from '../../base/source-filter.ts';
 import { suggest } from '../../base/suggest.ts';
@@ -122,11 +123,12 @@ export async function eraseInboxData(
     const seen = await inbox.read(key);
     if (seen === undefined || seen.row.markerOf !== undefined) continue;
     const { row } = seen;
+    const state = stateOf(row);
     const isOver =
       isFinished(row) ||
-      row.discard?.isCurrent === true ||
-      (row.status === 'parked' && discarded.has(key)) ||
-      (row.status === 'cleared' && cleared.has(key));
+      state === 'discarded' ||
+      (state === 'parked' && discarded.has(key)) ||
+      (state === 'cleared' && cleared.has(key));
     if (!isOver || !(await inbox.eraseResults(seen))) left += 1;
   }
   return left;

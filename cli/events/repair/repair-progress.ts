@@ -37,16 +37,16 @@ export async function readProgress(
     const search = { source, from, isByReceipt: true, pageSize: MAX_PAGE_SIZE } as const;
     for await (const { events } of searchHistory(services, search)) {
       for (const repair of events) {
-        const state = stateOf(repair);
-        if (state !== undefined) counts[state] += 1;
-        if (state === 'applied') counts.messages += repair.inbox?.row.topics?.length ?? 0;
+        const counter = counterOf(repair);
+        if (counter !== undefined) counts[counter] += 1;
+        if (counter === 'applied') counts.messages += repair.inbox?.row.topics?.length ?? 0;
       }
     }
   }
   return counts;
 }
 
-function stateOf(repair: RecordedEvent): Exclude<keyof RepairProgress, 'messages'> | undefined {
+function counterOf(repair: RecordedEvent): Exclude<keyof RepairProgress, 'messages'> | undefined {
   const row = repair.inbox?.row;
   if (row !== undefined && isFinished(row)) return 'applied';
   if (row?.status === 'claimed') return 'running';

@@ -3,10 +3,11 @@
  * message next returns from its queue. See `lambda/adapters/dynamodb/build-message-writes.ts`.
  */
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
-import { type MessageState, messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
+import { awaitsAttempt, stateOf } from '../../../lambda/core/inbox/row-state.ts';
 import { once } from '../../../lambda/core/once.ts';
 import { type EpochMs, milliseconds } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import type { MessageState } from '../../aws/operator-messages.ts';
 import { suggestInResult } from '../../base/suggest.ts';
 import { requireControl } from '../../pause/require-control.ts';
 import type { EventServices } from '../../records/event-services.ts';
@@ -39,9 +40,13 @@ function skipIn(command: MessageCommand, state: MessageState): Skip {
   const isPark = command === 'park';
   switch (state) {
     case 'running':
+    case 'parking':
       return RUNNING;
     case 'no-row':
-    case 'waiting':
+    case 'emitted':
+    case 'failed':
+    case 'crashed':
+    case 'cleared':
       return isPark ? MAY_BE_CONSUMED : expected('queued for an attempt');
     case 'held':
     case 'parked':
@@ -50,7 +55,8 @@ function skipIn(command: MessageCommand, state: MessageState): Skip {
       );
     case 'discarded':
       return expected('discarded');
-    case 'finished':
+    case 'processed':
+    case 'superseded':
       return isPark ? { why: 'consumed before the command could act' } : expected('already consumed');
   }
 }
@@ -58,12 +64,12 @@ function skipIn(command: MessageCommand, state: MessageState): Skip {
 /** Why a message cannot be retried or parked, or `undefined` if it can. */
 export function skipOfMessage(command: MessageCommand, message: UnfinishedMessage, now: EpochMs): Skip | undefined {
   const row = message.inbox?.row;
-  const state = messageStateOf(row, now, message.lastAppliedAt);
-  if (command === 'retry') return state === 'waiting' && row?.status === 'failed' ? undefined : skipIn(command, state);
+  const state = row === undefined ? 'no-row' : stateOf(row, { now, emittedAt: message.emittedAt });
+  if (command === 'retry') return state === 'failed' ? undefined : skipIn(command, state);
   if (row !== undefined && row.key !== consumerKey(message.id))
     return { why: 'the ID is stored as a hash, and the event was not found' };
   // A message still reads `parked` while its redrive or replay waits in the queue.
-  const canStop = state === 'waiting' || state === 'parked' || (state === 'no-row' && !message.mayBeConsumed);
+  const canStop = state === 'no-row' ? !message.mayBeConsumed : state === 'parked' || awaitsAttempt(state);
   return canStop ? undefined : skipIn(command, state);
 }
 

@@ -25,8 +25,8 @@ export interface CommittedMessage {
   readonly topic: string;
   /** When its event was committed. */
   readonly createdAt: EpochMs;
-  /** When its event was last applied, which a replay changes. */
-  readonly lastAppliedAt?: EpochMs | undefined;
+  /** When its event last emitted it, which a replay changes. */
+  readonly emittedAt?: EpochMs | undefined;
 }
 
 /** The table, and the row's new claim token. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createOperatorMessages } from '../../../cli/aws/operator-messages.ts';
 import { isPossiblyApplied } from '../../../lambda/core/inbox/generation.ts';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
-import { messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
+import { stateOf } from '../../../lambda/core/inbox/row-state.ts';
 import { days, plus } from '../../../lambda/core/time.ts';
 import { TABLES } from '../../support/config.ts';
 import { T0 } from '../../support/manual-clock.ts';
@@ -24,7 +24,7 @@ describe("an operator's write to a message's row", () => {
   it('holds a failed message once, and keeps its error', async () => {
     const { hold, row } = await aFailedMessage();
 
-    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'waiting' });
+    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'failed' });
     expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: false, found: 'held' });
 
     expect(await row()).toMatchObject({
@@ -52,7 +52,7 @@ describe("an operator's write to a message's row", () => {
     const send = (command: never) => client.send(command).then(() => client.send(command));
     const { hold } = createOperatorMessages({ client: { send: send as never }, table: TABLES.inbox, isLocal: false });
 
-    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'waiting' });
+    expect(await hold(MESSAGE, ACTION, WINDOW)).toEqual({ isChanged: true, found: 'failed' });
   });
 
   it('creates a held row for a message without an attempt, unless its row may have expired', async () => {
@@ -94,7 +94,7 @@ describe("an operator's write to a message's row", () => {
 
     await discard(KEY, { ...ACTION, at: plus(T0, -60_000) });
 
-    expect(messageStateOf(await row(), T0)).toBe('discarded');
+    expect(await row().then((each) => each && stateOf(each))).toBe('discarded');
     expect(await row()).toMatchObject({ discardedUpTo: T0, discard: { by: 'ada', isCurrent: true } });
   });
 
@@ -104,7 +104,7 @@ describe("an operator's write to a message's row", () => {
     put();
     await round();
 
-    const finished = { isChanged: false, found: 'finished' };
+    const finished = { isChanged: false, found: 'processed' };
     expect(await inbox.messages.hold(MESSAGE, ACTION, WINDOW)).toEqual(finished);
     expect(await inbox.messages.discard(KEY, ACTION)).toEqual(finished);
   });

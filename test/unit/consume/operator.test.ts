@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ConsumerOptions } from '../../../lambda/authoring/once-consumer.ts';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
-import { messageStateOf } from '../../../lambda/core/inbox/message-state.ts';
+import { stateOf } from '../../../lambda/core/inbox/row-state.ts';
 import { days, hours, toIso } from '../../../lambda/core/time.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { aConsumer, addAmount, ID, type Put } from './a-consumer.ts';
@@ -28,7 +28,7 @@ async function anOutage(isFifo = false, options: ConsumerOptions = { retryFor: h
     api,
     runs,
     row,
-    state: async () => messageStateOf(await row(), c.clock.now()),
+    state: () => row().then((each) => each && stateOf(each, { now: c.clock.now() })),
     hold: (id = ID) => c.inbox.messages.hold({ id, topic: 'receipt.requested', createdAt: T0 }, action(), days(30)),
     retry: () => c.inbox.messages.retry(KEY, c.clock.now()),
     release: () => c.inbox.messages.release(KEY, c.clock.now()),

@@ -1,12 +1,13 @@
+import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import type { Deployment } from '../../../../cli/aws/deployment.ts';
 import { createOperatorQueue } from '../../../../cli/aws/operator-queue.ts';
 import { createApp } from '../../../../cli/console/server/app.ts';
 import { consumerKey } from '../../../../lambda/core/inbox/inbox-key.ts';
-import { messageStateOf } from '../../../../lambda/core/inbox/message-state.ts';
+import { stateOf } from '../../../../lambda/core/inbox/row-state.ts';
 import { days, seconds, toIso } from '../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../lambda/oncehook.ts';
-import { CONFIG } from '../../../support/config.ts';
+import { CONFIG, TABLES } from '../../../support/config.ts';
 import { createManualClock } from '../../../support/manual-clock.ts';
 import { createMemoryQueues } from '../../../support/memory-queues.ts';
 import { aConsumer } from '../../consume/a-consumer.ts';
@@ -51,7 +52,7 @@ async function aReceipt() {
     deployment,
     put,
     createdAt,
-    state: async (id = ID) => messageStateOf((await inbox.read(consumerKey(id)))?.row, clock.now()),
+    state: (id = ID) => inbox.read(consumerKey(id)).then((each) => each && stateOf(each.row, { now: clock.now() })),
     hold: (id = ID) =>
       inbox.messages.hold({ id, topic: 'receipt', createdAt }, { at: clock.now(), by: 'ada', reason: 'x' }, days(14)),
     /** Lets the queued copies return to the consumer. */
@@ -136,6 +137,24 @@ describe('a held message', () => {
     expect([mail.sent, queues.messages(DLQ), (await dlq('list')).printed]).toEqual([1, [], []]);
   });
 
+  it('is not reported as redriven while the consumer is parking it', async () => {
+    const { dlq, stage, createdAt } = await aHeldReceipt();
+    await stage.client.send(
+      new UpdateItemCommand({
+        TableName: TABLES.inbox,
+        Key: { id: { S: consumerKey(ID) } },
+        UpdateExpression: 'SET #status = :claimed, leaseUntilMs = :later',
+        ExpressionAttributeNames: { '#status': 'status' },
+        ExpressionAttributeValues: { ':claimed': { S: 'claimed' }, ':later': { N: `${createdAt + days(1)}` } },
+      }),
+    );
+
+    expect(await dlq('redrive --all')).toMatchObject({
+      code: 2,
+      notes: expect.stringContaining('1 skipped as just parked'),
+    });
+  });
+
   it('is dropped after a discard, without a dead letter', async () => {
     const { dlq, round, mail, queues, state } = await aHeldReceipt();
 
@@ -212,7 +231,7 @@ describe('a held message', () => {
       messages: [{ key: ID, eventId: 'evt_1', parkReason: 'operator', lastError: { message: '503' } }],
       isTruncated: false,
     });
-    expect([await api('redrive', keys), await state()]).toMatchObject([[{ ok: true }], 'waiting']);
+    expect([await api('redrive', keys), await state()]).toMatchObject([[{ ok: true }], 'failed']);
     await hold();
     expect(await api('discard', { ...keys, by: 'ada', reason: 'erased' })).toMatchObject([{ ok: true }]);
     expect([await state(), await api('held-messages')]).toEqual(['discarded', 0]);
@@ -268,7 +287,7 @@ describe('the discard of a parked message', () => {
 });
 
 it.each([
-  ['redrive', 'waiting'],
+  ['redrive', 'failed'],
   ['discard --reason test --yes', 'discarded'],
 ])("%s --tenant acts on one tenant's held message, even if its ID is too long for another key", async (verb, state) => {
   const receipt = await aReceipt();
