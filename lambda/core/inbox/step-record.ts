@@ -19,7 +19,7 @@ export interface StepRecord {
   readonly finishedAt: string;
   /** The deployment's `release` when the step ran. Absent if it was not recorded. */
   readonly release?: string;
-  /** For a message: the `bodyHash` of the copy that ran the step. */
+  /** For a message: the `bodyHash` of the copy that ran the step. Absent if it kept the steps of another payload. */
   readonly bodyHash?: string;
   /** Why the result could not be stored. The step ran, so it must not run again. */
   readonly unstorable?: string;

@@ -9,6 +9,7 @@ import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
 import {
   decodeStepRecord,
   encodeStepRecord,
+  finishedSteps,
   type RecordedRead,
   readsRecordName,
   type StepRecord,
@@ -59,6 +60,10 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
   let bytes = 0;
   for (const [name, record] of records) bytes += resultBytes(name, record);
   let lostClaim = false;
+  const { source, bodyHash } = claim.event;
+  // A step may use the results of earlier ones. If another payload gave those, it must not survive a discard either.
+  const hasOwnResults =
+    source === OUTBOX_SOURCE && finishedSteps(claim.steps).every(([, step]) => step.bodyHash === bodyHash);
 
   const newReads = (step: string): readonly RecordedRead[] => {
     const known = [...records].flatMap(([name, { reads = [] }]) => (name === step ? [] : reads));
@@ -71,7 +76,7 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
     const ran = {
       finishedAt: toIso(deps.clock.now()),
       ...(release === undefined ? {} : { release }),
-      ...(claim.event.source === OUTBOX_SOURCE ? { bodyHash: claim.event.bodyHash } : {}),
+      ...(hasOwnResults ? { bodyHash } : {}),
       ...(reads.length === 0 ? {} : { reads }),
     };
     try {

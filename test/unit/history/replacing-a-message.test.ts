@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
+import { aConsumer, ID } from '../consume/a-consumer.ts';
 import { aMailer } from './a-mailer.ts';
 
 const REPLAY = 'events replay ledger a1 --reason wrong --yes';
@@ -44,4 +46,29 @@ it('keeps a step that finished after the discard, for a copy with any payload', 
   }
 
   expect(api.rendered).toEqual(['wrong', 'second']);
+});
+
+it("runs a step again after a discard if it could have used another payload's results", async () => {
+  const mailed: string[] = [];
+  let failsAfter: string | undefined;
+  const { put, round, clock, inbox } = await aConsumer(async ({ payload }, work) => {
+    const amount = await work.step('price', async () => String(payload));
+    if (failsAfter === 'price') throw new Permanent('down');
+    const text = await work.step('render', async () => `You paid ${amount}`);
+    if (failsAfter === 'render') throw new Permanent('down');
+    mailed.push(text);
+  });
+  async function emit(payload: string, lastStep?: string): Promise<void> {
+    failsAfter = lastStep;
+    clock.advance(1000);
+    put({ payload });
+    await round();
+  }
+  await emit('500', 'price');
+  await emit('5', 'render');
+
+  await inbox.messages.discard(consumerKey(ID), { at: clock.now(), by: 'ada', reason: 'wrong amount' });
+  await emit('5');
+
+  expect(mailed).toEqual(['You paid 5']);
 });
