@@ -45,9 +45,9 @@ export function createDeliver(deps: DeliverDeps): Deliver {
       deps.telemetry.warn('a message lacks the attributes of an outbox message', { sqsMessageId: message.messageId });
       return 'keep';
     }
-    const { target } = message.attributes;
+    const { target, createdAt } = message.attributes;
     return target === undefined
-      ? splitMessage(deps, sent)
+      ? splitMessage(deps, sent, createdAt)
       : postMessage(deps, { ...sent, target }, message, invocation.signal, breakers.get(target));
   };
 }
@@ -64,6 +64,7 @@ function readOutboxMessage({ attributes, body }: QueueMessage): OutboxMessage | 
 async function splitMessage(
   { targets, deliveries, telemetry }: DeliverDeps,
   message: OutboxMessage,
+  committedAt: string | undefined,
 ): Promise<MessageOutcome> {
   const wanting = targets.filter(({ topics }) => topics === undefined || topics.includes(message.topic));
   if (wanting.length === 0) {
@@ -71,7 +72,7 @@ async function splitMessage(
     return 'done';
   }
 
-  const results = await deliveries.send(wanting.map(({ name }) => ({ ...message, target: name })));
+  const results = await deliveries.send(wanting.map(({ name }) => ({ ...message, target: name, committedAt })));
   const missed = wanting.flatMap(({ name }, n) => {
     const result = results[n];
     return result?.kind === 'sent' ? [] : [`${name}: ${result?.reason ?? 'no result'}`];

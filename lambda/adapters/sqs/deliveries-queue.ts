@@ -10,6 +10,8 @@ import { type BatchMessage, type SendResult, sendBatch, sizeOf, textAttributes, 
 /** A message for one target. */
 export interface AddressedMessage extends OutboxMessage {
   readonly target: string;
+  /** The outbox message's attribute `createdAt`, which tells a replay's copy from the first one. */
+  readonly committedAt?: string | undefined;
 }
 
 export type DeliveriesQueue = ReturnType<typeof createDeliveriesQueue>;
@@ -32,14 +34,17 @@ export const createDeliveriesQueue = (
   },
 });
 
-const toMessage = ({ id, topic, payload, group, target }: AddressedMessage, isFifo: boolean): BatchMessage => ({
+const toMessage = (
+  { id, topic, payload, group, target, committedAt = '' }: AddressedMessage,
+  isFifo: boolean,
+): BatchMessage => ({
   MessageBody: toMessageBody(payload),
   MessageAttributes: textAttributes({ id, topic, group, target }),
   MessageGroupId: fairGroupOf(target),
   // The IDs are hashed, as in the outbox queue. Each target has its own groups, so that one cannot block another.
   // Target names contain no `#`.
   ...(isFifo && {
-    MessageDeduplicationId: sha256Hex(`${target}#${id}`),
+    MessageDeduplicationId: sha256Hex(`${target}#${committedAt}#${id}`),
     MessageGroupId: hashedGroupOf(
       group === undefined ? `${target}#id#${id}` : `${target}#group#${group}`,
       tenantOfKey(id),

@@ -106,6 +106,22 @@ describe.each([false, true])('a target that is down, with outboxFifo %j', (isFif
   });
 });
 
+it("a FIFO queue deduplicates a message that is split again, but not a replay's copy", async () => {
+  const { split, turn, posts } = await aStage(true, () => 200);
+  const [first, replayed] = ['2026-12-01T00:00:00.000Z', '2026-12-01T00:00:00.001Z'];
+
+  await split(aMessage({ createdAt: first }, { body: '"wrong"' }));
+  await split(aMessage({ createdAt: first }, { body: '"wrong"' }));
+  await split(aMessage({ createdAt: replayed }, { body: '"right"' }));
+  // One turn for each copy that was sent.
+  for (let n = 0; n < 6; n += 1) await turn();
+
+  expect(posts.filter(({ url }) => url.includes('mail')).map(({ body }) => Buffer.from(body).toString())).toEqual([
+    '"wrong"',
+    '"right"',
+  ]);
+});
+
 describe('a FIFO group', () => {
   it('keeps its order at a target that was down, and does not delay other targets', async () => {
     let failures = 0;
