@@ -2,10 +2,11 @@
 import { expect, it } from 'vitest';
 import type { Publication } from '../../../lambda/core/publication.ts';
 import { hours } from '../../../lambda/core/time.ts';
-import { defineSources, hmac, publish } from '../../../lambda/oncehook.ts';
+import { defineSources, hmac, onceConsumer, publish } from '../../../lambda/oncehook.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { EVENTS } from '../../support/receiver.ts';
 import { aHistory } from '../../unit/history/a-history.ts';
+import { aPublisher } from '../../unit/publish/a-publisher.ts';
 import { SHOP } from '../../unit/receive/a-receiver.ts';
 import { invocationOf, loadRuntime, partsOf } from './previous-runtime.ts';
 
@@ -51,4 +52,38 @@ it('the previous worker parks a partly published event, and a later redrive send
     ['orders', key],
     ['audit', key],
   ]);
+});
+
+/** Computed by `buildPublication` of 35b0a73b, whose bundle does not include `publish`. Readers store these keys. */
+const KEYS = {
+  event: '93e64080151f165817b682de84ffd7ae2538065c302e85715b1e1300ab86bf2e',
+  replayedEvent: 'bc3fca2ee738f22e069c37c6b92515a8bf7937d1ec7c64eed3597743fa4b965c',
+  message: 'c2ebf434aedd0d276473bed5f4b9a64651d2413dc10e50d044b123bdda7b3432',
+};
+
+it('an event and its replay are published under the keys of 0.5.0', async () => {
+  const keys: string[] = [];
+  const h = await aHistory({
+    sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid: publish('orders') } } }),
+    targets: {
+      checkBus: async () => undefined,
+      send: async (_target: string, { key }: Publication) => ({ kind: 'accepted', id: `${keys.push(key)}` }),
+    },
+  });
+
+  await h.deliver('e1');
+  await h.run('events replay shop e1 --reason resend --yes');
+  await h.workAll();
+
+  expect(keys).toEqual([KEYS.event, KEYS.replayedEvent]);
+});
+
+it('a message is published under the key of 0.5.0', async () => {
+  const consumer = onceConsumer(publish('audit'));
+  const { receiver, send } = await aPublisher(async (_event, work) => void work.emit('receipt', {}), { consumer });
+
+  await send('e1');
+  await receiver.drain();
+
+  expect(receiver.published.map(({ key }) => key)).toEqual([KEYS.message]);
 });
