@@ -104,8 +104,8 @@ Examples:
   npx oncehook inbox show outbox: 'stripe#evt_1PqZ#1' --stack Webhooks --json`;
 
 const LIST_HELP = `
-Results are unordered and eventually consistent. A discarded row is stored as parked, so --status parked
-includes it, and its JSON has that status.
+Results are unordered and eventually consistent. A discarded row is stored as parked, and a held
+message as failed. --status and JSON use the stored status.
 
 Exit codes:
   0  success, even if the list is empty

@@ -2,7 +2,8 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
-import { MAX_ROW_TYPE_CHARACTERS } from '../../lambda/core/inbox/inbox-row.ts';
+import { type InboxRow, MAX_ROW_TYPE_CHARACTERS } from '../../lambda/core/inbox/inbox-row.ts';
+import { isOnHold, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { tenantFieldOf, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
@@ -36,10 +37,13 @@ export const rowAsJson = ({ row, processedAt, result, lastError, history, confli
   history,
 });
 
+/** A held message is stored as `failed`, but is not retried. */
+const shownStatusOf = (row: InboxRow): string => (isOnHold(stateOf(row)) ? 'held' : statusOfRow(row));
+
 /** Formats a row for `inbox show`, one field per line. */
 export function rowAsText({ row, processedAt, result, lastError, history, conflicts }: InboxRecord): readonly string[] {
   const lines: (readonly [string, string | undefined])[] = [
-    ['status', statusOfRow(row)],
+    ['status', shownStatusOf(row)],
     ...supersessionsOf({ conflicts }).map((each) => ['because', describeSupersession(each)] as const),
     ['type', markCut(row.type, MAX_ROW_TYPE_CHARACTERS)],
     ['received', toIso(row.receivedAt)],
@@ -75,7 +79,7 @@ export function listedAsText(listed: ListedRow): string {
   const error = lastError === undefined ? '' : `  ${shownError(lastError)}`;
   const tries = String(row.attempts).padStart(5);
   return printable(
-    `${statusOfRow(row).padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${markCut(row.type, MAX_ROW_TYPE_CHARACTERS)})${returned}${error}`,
+    `${shownStatusOf(row).padEnd(10)}  ${toIso(row.receivedAt)}  ${tries}  ${row.source} ${shellWord(row.eventId)} (${markCut(row.type, MAX_ROW_TYPE_CHARACTERS)})${returned}${error}`,
   );
 }
 

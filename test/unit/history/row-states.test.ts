@@ -1,11 +1,15 @@
 /** Every combination of a stored status and an operator's mark, which includes all that any release has written. */
+import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { expect, it } from 'vitest';
+import { shownStatus } from '../../../cli/records/shown-status.ts';
 import { attentionOf, decodeRow } from '../../../lambda/adapters/dynamodb/inbox-item.ts';
 import { encodeItem } from '../../../lambda/core/encoding/attribute-value.ts';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { type RowState, stateOf } from '../../../lambda/core/inbox/row-state.ts';
 import { hours, plus, toIso } from '../../../lambda/core/time.ts';
+import { TABLES } from '../../support/config.ts';
 import { T0 } from '../../support/manual-clock.ts';
+import { aMailer } from './a-mailer.ts';
 
 const ID = 'ledger#a1#1';
 const KEY = consumerKey(ID);
@@ -32,8 +36,8 @@ const MARKS = {
 };
 
 const STATUSES = {
-  'claimed with a live lease': { status: 'claimed', leaseUntilMs: LATER },
-  'claimed with an ended lease': { status: 'claimed', leaseUntilMs: NOW },
+  'claimed with a live lease': { status: 'claimed', leaseUntilMs: LATER, attention: attentionOf('failed', KEY) },
+  'claimed with an ended lease': { status: 'claimed', leaseUntilMs: NOW, attention: attentionOf('failed', KEY) },
   failed: { status: 'failed', attention: attentionOf('failed', KEY) },
   parked: { status: 'parked', attention: attentionOf('parked', KEY) },
   cleared: { status: 'cleared' },
@@ -74,4 +78,50 @@ const ROWS = keysOf(STATUSES).flatMap((status) =>
 
 it.each(ROWS)('a row that is $status, with $mark, is $state', ({ item, state }) => {
   expect(stateOf(decodeRow(item), { now: NOW, emittedAt: plus(T0, 1000) })).toBe(state);
+});
+
+/** A state's word as a message of its event, its word in the `inbox` commands, and the commands that accept it. */
+it.each<[RowState, string, string, string]>([
+  ['running', 'claimed', 'claimed', ''],
+  ['crashed', 'claimed', 'claimed', 'park clear'],
+  ['failed', 'failed', 'failed', 'park retry clear'],
+  ['held', 'parked', 'held', 'clear'],
+  ['parking', 'parked', 'held', ''],
+  ['parked', 'parked', 'parked', 'park clear'],
+  ['discarded', 'discarded', 'discarded', 'clear'],
+  ['cleared', 'cleared', 'cleared', 'park'],
+  ['processed', 'consumed', 'processed', 'clear'],
+])('the commands and the console agree on a message that is %s', async (state, word, ofRow, can) => {
+  const { payAs, consume, clock, stage, run, json, call } = await aMailer();
+  await payAs('cus_a', 'a1');
+  await consume();
+  clock.set(NOW);
+  const Item = ROWS.find((row) => row.state === state)?.item;
+  const store = () => stage.client.send(new PutItemCommand({ TableName: TABLES.inbox, Item }));
+  await store();
+  const wordIn = async (line: string, pattern: RegExp) => pattern.exec((await run(line)).printed.join('\n'))?.[1];
+
+  const ofEvent = [
+    await wordIn('events show ledger a1', /receipt: (\w+)/),
+    await wordIn('events list', /receipt: (\w+)/),
+    (await json('events show ledger a1'))[0].messages[0].status,
+    (await json(`events list --message-status ${word}`))[0]?.messages[0].status,
+    shownStatus((await call('event?source=ledger&eventId=a1')).messages[0]),
+    shownStatus((await call('events')).events[0].messages[0]),
+  ];
+  const ofInbox = [
+    await wordIn(`inbox show outbox: ${ID}`, /status +(\w+)/),
+    await wordIn('inbox list --all --yes --source outbox:', /^(\w+) .*outbox:/m),
+  ];
+  const accepted: string[] = [];
+  for (const [verb, line] of Object.entries({
+    park: 'events park ledger a1 --messages --reason x --yes',
+    retry: 'events retry ledger a1 --messages --yes',
+    clear: `inbox clear outbox: ${ID} --reason x --yes`,
+  })) {
+    await store();
+    if ((await json(line)).length > 0) accepted.push(verb);
+  }
+
+  expect([ofEvent, ofInbox, accepted.join(' ')]).toEqual([Array(6).fill(word), [ofRow, ofRow], can]);
 });

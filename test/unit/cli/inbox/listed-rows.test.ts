@@ -23,6 +23,16 @@ describe('the inbox commands', () => {
     expect(await json('inbox list --status parked')).toMatchObject([{ status: 'parked' }]);
   });
 
+  it('show a held message as held, and keep the stored status in JSON', async () => {
+    const { run, json } = await aDiscardedMessage();
+
+    await run('events park a1 --messages --yes');
+
+    expect((await run('inbox list --status failed')).printed[1]).toMatch(/^held .*ledger#a1#1/);
+    expect((await run('inbox show outbox: ledger#a1#1')).printed[1]).toMatch(/status +held$/);
+    expect(await json('inbox list --status failed')).toMatchObject([{ status: 'failed' }]);
+  });
+
   it('show an event as parked until it is discarded', async () => {
     const { release, payAs, workAll, run } = await aMailer();
     release('bad', { on: { paid: () => Promise.reject(new Permanent('no')) } });
