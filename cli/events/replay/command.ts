@@ -15,6 +15,7 @@ import { detailOf, type RecordedEvent, statusOf } from '../../records/event-summ
 import { listRepairs } from '../../records/find-repairs.ts';
 import { isOrdered } from '../../records/is-ordered.ts';
 import { createIsSuperseded } from '../../records/is-superseded.ts';
+import { withConsumerStatus } from '../../records/messages.ts';
 import { asJsonLine, detailAsLines, nameOf, withTenantField } from '../../records/report.ts';
 import { requireStored } from '../../records/show-event.ts';
 import { type AuditOptions, auditInfoOf, withAuditOptions } from '../../toolkit/audit-options.ts';
@@ -97,7 +98,8 @@ async function replayOne(
   const hasOrder = isOrdered(await deployedSources(services.deployment), source, stored.types);
   const consequences = checkReplay(event, clock.now(), hasOrder, await listRepairs(services, event));
 
-  for (const line of detailAsLines(detailOf(event))) terminal.note(line);
+  const [detail = detailOf(event)] = await withConsumerStatus(services, [detailOf(event)]);
+  for (const line of detailAsLines(detail)) terminal.note(line);
   for (const line of consequences) terminal.note(`- ${line}`);
   await confirm(terminal, `Replay ${nameOf(stored)}?`, options.yes === true);
   if (!(await replayEvent(services, event, stored, decision))) throw changedMeanwhile();
