@@ -16,6 +16,8 @@ if (stage === 'live' && alarmEmail === undefined) {
 
 const repositories = new TableV2(stack, 'Repositories', {
   partitionKey: { name: 'repositoryId', type: AttributeType.NUMBER },
+  pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true },
+  deletionProtection: stage === 'live',
 });
 
 new Oncehook(stack, 'Oncehook', {

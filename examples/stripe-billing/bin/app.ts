@@ -19,6 +19,8 @@ const billing = new TableV2(stack, 'Billing', {
   partitionKey: key('pk'),
   sortKey: key('sk'),
   globalSecondaryIndexes: [{ indexName: 'gsi1', partitionKey: key('gsi1pk'), sortKey: key('gsi1sk') }],
+  pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true },
+  deletionProtection: stage === 'live',
 });
 
 new Oncehook(stack, 'Oncehook', {

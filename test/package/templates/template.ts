@@ -17,6 +17,11 @@ interface Template {
   readonly prepareLive?: (synthesize: () => Promise<string>) => Promise<void>;
 }
 
+interface Resource {
+  readonly Type: string;
+  readonly Properties: Readonly<Record<string, unknown>>;
+}
+
 /** Creates a project for the tests of one file, moves it and installs it. Adds the tests that every template must pass. */
 export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }: Template) {
   const parent = mkdtempSync(join(realpathSync(tmpdir()), 'oncehook-template-'));
@@ -45,7 +50,7 @@ export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }
     expect(await run('npm test')).toMatch(/pass [1-9]|Tests +\d+ passed/);
   });
 
-  it('has a live stage whose alarms notify alarmEmail, and the output that its README names', async () => {
+  it('has a live stage with protected tables, alarms that notify alarmEmail, and the output that its README names', async () => {
     const context = JSON.stringify({ stage: 'live', alarmEmail: 'on-call@example.com' });
     const synthesize = () =>
       run(`CDK_VALIDATION=false CDK_OUTDIR=../live CDK_CONTEXT_JSON='${context}' node bin/app.ts`);
@@ -56,6 +61,12 @@ export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }
     const template = read(`../live/${stack}-live.template.json`);
     expect(template).toContain('"Endpoint": "on-call@example.com"');
     expect(template).toContain('"STAGE": "live"');
+    for (const [id, { Type, Properties }] of Object.entries<Resource>(JSON.parse(template).Resources)) {
+      if (Type !== 'AWS::DynamoDB::GlobalTable' || id.startsWith('Oncehook')) continue;
+      expect(Properties['Replicas'], id).toMatchObject([
+        { DeletionProtectionEnabled: true, PointInTimeRecoverySpecification: { PointInTimeRecoveryEnabled: true } },
+      ]);
+    }
     expect(Object.keys(JSON.parse(template).Outputs)).toContain(/\w*WebhookUrl\w*/.exec(read('README.md'))?.[0]);
   });
 

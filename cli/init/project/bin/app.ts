@@ -15,6 +15,8 @@ if (stage === 'live' && alarmEmail === undefined) {
 
 const accounts = new TableV2(stack, 'Accounts', {
   partitionKey: { name: 'accountId', type: AttributeType.STRING },
+  pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true },
+  deletionProtection: stage === 'live',
 });
 
 new Oncehook(stack, 'Oncehook', {
