@@ -23,6 +23,22 @@ test('each event reaches its targets under one key, despite duplicates and crash
   });
 });
 
+test("two events for one payment have different keys, so a reader needs the invoice's ID", async (t) => {
+  const receiver = await testReceiver({ sources, targets });
+  t.after(() => receiver.close());
+
+  await receiver.send('stripe', paid);
+  await receiver.send('stripe', { ...paid, id: 'evt_twin' });
+  await receiver.drain();
+
+  const copies = receiver.published.filter(({ target }) => target === 'invoices');
+  assert.equal(new Set(copies.map(({ key }) => key)).size, 2);
+  assert.deepEqual(
+    copies.map(({ body }) => JSON.parse(body).data.object.id),
+    ['in_1', 'in_1'],
+  );
+});
+
 test('a failing queue is retried, and the bus gets the event only once', async (t) => {
   const receiver = await testReceiver({ sources, targets });
   t.after(() => receiver.close());

@@ -5,13 +5,17 @@ import { Revenue } from './entities.ts';
 /** The fields that the handlers rely on. An event that fails validation is parked. */
 export const InvoiceEvent = z.object({
   created: z.int(),
-  data: z.object({ object: z.object({ customer: z.string(), currency: z.string(), amount_paid: z.int() }) }),
+  data: z.object({
+    object: z.object({ id: z.string().min(1), customer: z.string(), currency: z.string(), amount_paid: z.int() }),
+  }),
 });
 
 type InvoiceHandler = Handler<z.infer<typeof InvoiceEvent>>;
 
 export const recordPayment: InvoiceHandler = async (event, work) => {
-  const { customer: customerId, currency, amount_paid: total } = event.body.data.object;
+  const { id, customer: customerId, currency, amount_paid: total } = event.body.data.object;
+  // Stripe can send two events for one payment.
+  work.alsoOnce(`invoice-paid:${id}`);
   work.write({ Update: Revenue.update({ customerId, currency }).add({ total }).params() });
 };
 

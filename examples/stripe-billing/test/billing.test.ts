@@ -27,23 +27,37 @@ const change = (action: string, status: string) => ({
   ...event(`customer.subscription.${action}`, { ...subscription, status }),
   occur: () => Object.assign(subscription, { status }),
 });
-const invoice = { customer: 'cus_A', currency: 'eur', amount_paid: 4900 };
+const invoice = { id: 'in_1', customer: 'cus_A', currency: 'eur', amount_paid: 4900 };
+const paid = (changes: object = {}) => event('invoice.paid', { ...invoice, ...changes });
 
-test('each payment is counted once', () =>
+test('each invoice is counted once, even if Stripe sends two events for its payment', () =>
   testSchedules({
     strictSteps: true,
     receiver,
-    events: [event('invoice.paid', invoice), event('invoice.paid', invoice)],
+    events: [paid(), paid(), paid({ id: 'in_2' })],
     check: ({ items }) => expect(items('billing')).toMatchObject([{ customerId: 'cus_A', total: 9800 }]),
   }));
 
-test('an invoice without a customer is parked', async () => {
+test('each currency has its own total', async () => {
   const hooks = await receiver();
   onTestFinished(hooks.close);
 
-  await hooks.send('stripe', event('invoice.paid', { ...invoice, customer: null }).body);
+  await hooks.send('stripe', paid().body);
+  await hooks.send('stripe', paid({ id: 'in_2', currency: 'jpy', amount_paid: 700 }).body);
 
-  expect(hooks.parked).toMatchObject([{ error: { message: expect.stringContaining('customer') } }]);
+  expect(hooks.items('billing')).toMatchObject([
+    { currency: 'eur', total: 4900 },
+    { currency: 'jpy', total: 700 },
+  ]);
+});
+
+test.each(['id', 'customer'])('an invoice without its %s is parked', async (field) => {
+  const hooks = await receiver();
+  onTestFinished(hooks.close);
+
+  await hooks.send('stripe', paid({ [field]: undefined }).body);
+
+  expect(hooks.parked).toMatchObject([{ error: { message: expect.stringContaining(`object.${field}`) } }]);
 });
 
 test('a subscription keeps its latest status, whatever order its events arrive in', () =>

@@ -14,9 +14,12 @@ declare module 'oncehook' {
 type SubscriptionEvent = Extract<Stripe.Event, { type: `customer.subscription.${string}` }>;
 
 const recordPayment = db.handler<Stripe.InvoicePaidEvent>(async (event, work) => {
-  const { customer, currency, amount_paid: amount } = event.body.data.object;
-  if (typeof customer !== 'string') throw new Permanent('The invoice has no customer.');
+  const { id, customer, currency, amount_paid: amount } = event.body.data.object;
+  if (!id || typeof customer !== 'string') throw new Permanent('The invoice has no ID or customer.');
+  if (amount === 0) return;
 
+  // Stripe can send two events for one payment.
+  work.alsoOnce(`invoice-paid:${id}`);
   await work.tx
     .insert(revenue)
     .values({ customer, currency, total: amount })

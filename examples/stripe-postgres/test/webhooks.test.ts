@@ -32,16 +32,43 @@ const change = (status: string) => ({
   ...event('customer.subscription.updated', { ...subscription, status }),
   occur: () => Object.assign(subscription, { status }),
 });
+const invoice = { id: 'in_1', customer: 'cus_A', currency: 'eur', amount_paid: 4900 };
+const paid = (changes: object = {}) => event('invoice.paid', { ...invoice, ...changes });
 
-test('a payment is counted and notified once', async () => {
+test('a payment is counted and notified once, even if Stripe sends two events for it', async () => {
   await testSchedules({
     receiver,
-    events: [event('invoice.paid', { customer: 'cus_A', currency: 'eur', amount_paid: 4900 })],
+    events: [paid(), paid()],
     async check() {
       assert.deepEqual(await orm.query.revenue.findMany(), [{ customer: 'cus_A', currency: 'eur', total: 4900 }]);
       assert.equal(await orm.$count(schema.notifications), 1);
     },
   });
+});
+
+test('each currency has its own total', async (t) => {
+  const hooks = await receiver();
+  t.after(hooks.close);
+
+  await hooks.send('stripe', paid().body);
+  await hooks.send('stripe', paid({ id: 'in_2' }).body);
+  await hooks.send('stripe', paid({ id: 'in_3', currency: 'jpy', amount_paid: 700 }).body);
+
+  assert.deepEqual(await orm.query.revenue.findMany({ orderBy: schema.revenue.currency }), [
+    { customer: 'cus_A', currency: 'eur', total: 9800 },
+    { customer: 'cus_A', currency: 'jpy', total: 700 },
+  ]);
+});
+
+test('an invoice without an ID is parked, and a free one notifies nobody', async (t) => {
+  const hooks = await receiver();
+  t.after(hooks.close);
+
+  const withoutId = await hooks.send('stripe', paid({ id: undefined }).body);
+  const free = await hooks.send('stripe', paid({ amount_paid: 0 }).body);
+
+  assert.deepEqual([withoutId.outcome, free.outcome], ['parked', 'processed']);
+  assert.deepEqual(hooks.messages, []);
 });
 
 test('a subscription keeps its latest status, whatever order its events arrive in', async () => {

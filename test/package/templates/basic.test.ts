@@ -40,7 +40,7 @@ it('creates the publish template, which passes its tests and publishes the event
     return { ...dependencies, ...devDependencies };
   };
   expect(packagesOf('package.json')).toMatchObject(packagesOf('../publish/package.json'));
-  expect(await shell('npm test', project)).toMatch(/pass 2/);
+  expect(await shell('npm test', project)).toMatch(/pass 3/);
   await using emulator = await start('', project);
 
   await shell(commandsOf('examples/publish/README.md').find((line) => line.includes(' send ')) ?? '', project);

@@ -5,10 +5,10 @@ import { textOf } from '../docs/pages.ts';
 
 const limits = textOf('docs/reference/limits.md');
 
-it('an event of the init project takes 4 requests, and 10 write units plus one for each tag', async () => {
+it('an event of the init project takes 4 requests, and 12 write units plus one for each tag', async () => {
   const { writeUnits, tags } = await measureInitProject();
 
-  expect(writeUnits).toEqual([1, 3 + tags, 4, 2]);
+  expect(writeUnits).toEqual([1, 3 + tags, 6, 2]);
 });
 
 it("the manual's price of the init project includes history and effects", async () => {
