@@ -14,7 +14,7 @@ import { send, stripeDelivery, stripeThinDelivery } from './official-senders.ts'
 const LAMBDA = join(import.meta.dirname, '../../lambda');
 
 /**
- * The handlers from docs/reference/providers.md, for a change that Stripe sends as both a snapshot and a thin event.
+ * Handlers for a change that Stripe sends as both a snapshot and a thin event.
  */
 const sourcesModule = (port: number) => `
   import Stripe from ${JSON.stringify(fileURLToPath(import.meta.resolve('stripe')))};

@@ -1,0 +1,55 @@
+/** Runs the samples that import the files of a project from `init`. */
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { defineSources, stripe } from '../../../lambda/oncehook.ts';
+import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
+import { blocksOf, root } from './pages.ts';
+
+/** Imports the page's first sample that contains `text`, after `edit`, from the `lambda` folder of a new project. */
+async function sampleIn(page: string, text: string, edit: (code: string) => string) {
+  // Inside the repository, so that its imports resolve, and in a folder that the linters ignore.
+  mkdirSync('dist', { recursive: true });
+  const folder = resolve(mkdtempSync('dist/guide-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const filter = (path: string): boolean => !path.endsWith('tsconfig.json');
+  cpSync(join(root, 'cli/init/project/lambda'), join(folder, 'lambda'), { recursive: true, filter });
+  const sample = blocksOf(page).find(({ code }) => code.includes(text)) ?? expect.fail(`${page} has no ${text}`);
+  writeFileSync(join(folder, 'lambda/sample.ts'), edit(sample.code));
+  return import(join(folder, 'lambda/sample.ts'));
+}
+
+it("the testing guide's first test passes", async () => {
+  const { run } = await sampleIn('docs/guides/testing.md', 'credited once', (code) =>
+    code
+      .replace("import { test } from 'node:test';", 'export let run; const test = (_name, body) => (run = body);')
+      .replace('oncehook-local/testing', join(root, 'packages/local/testing.ts')),
+  );
+
+  await expect(run({ after: onTestFinished })).resolves.toBeUndefined();
+});
+
+it('the thin-event sample credits an invoice once in every schedule of its snapshot and thin events', async () => {
+  const invoice = { id: 'in_1', customer: 'cus_1', currency: 'eur', amount_paid: 4900 };
+  const api = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => Response.json(invoice));
+  onTestFinished(() => api.mockRestore());
+  const { onThin, creditInvoice } = await sampleIn('docs/reference/providers.md', 'onThin', (code) =>
+    `${code}export { creditInvoice };`.replace("'stripeKey')", '$&, { httpClient: Stripe.createFetchHttpClient() }'),
+  );
+  const sources = defineSources({
+    stripe: { provider: stripe(), on: { 'invoice.paid': creditInvoice } },
+    thin: { provider: stripe(), on: { 'v1.invoice.paid': onThin } },
+  });
+  const tables = { accounts: { partitionKey: 'accountId' } };
+
+  await testSchedules({
+    receiver: () => testReceiver({ sources, tables, secrets: { stripeKey: 'sk_test_unused' } }),
+    events: [
+      { source: 'stripe', body: { id: 'evt_1', type: 'invoice.paid', data: { object: invoice } } },
+      { source: 'thin', body: { id: 'evt_2', type: 'v1.invoice.paid', related_object: { id: 'in_1' } } },
+    ],
+    check(receiver) {
+      expect([receiver.items('accounts'), receiver.parked]).toMatchObject([[{ balance: 4900 }], []]);
+    },
+  });
+});
