@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import { forTenant, tenantOfKey, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
-import { isRepairSource, originalSource, repairNameOf } from '../../../lambda/core/repair.ts';
+import { isRepairSource, originalSource, repairNameOf, repairSource } from '../../../lambda/core/repair.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { hasTenants } from '../../base/known-source.ts';
 import { printable } from '../../base/printable.ts';
-import { splitSourceFilter } from '../../base/source-filter.ts';
+import { type SourceFilter, sourceFlags, splitSourceFilter } from '../../base/source-filter.ts';
 import { suggest } from '../../base/suggest.ts';
 import { eventNameOf, requireNamedEvent } from '../../records/event-arguments.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
@@ -113,7 +113,9 @@ async function queueRepairs(
       startsAt,
       selection,
       act,
-      warning: NO_ROW,
+      ...(earlier !== undefined && {
+        warning: warnOfNoRow({ source: repairSource(name, originalSource(earlier)), tenant }),
+      }),
       consequences: [howToStop],
       ifInterrupted: howToStop,
     },
@@ -123,11 +125,11 @@ async function queueRepairs(
   );
 }
 
-const NO_ROW: NonNullable<BulkPlan<Repairable>['warning']> = {
+const warnOfNoRow = (repair: SourceFilter): NonNullable<BulkPlan<Repairable>['warning']> => ({
   appliesTo: ({ hasNoRow }) => hasNoRow === true,
   describe: (count) =>
-    `the repair of ${countOf(count)} will be parked as expired, because the inbox no longer shows whether they were replayed.`,
-};
+    `the repair of ${countOf(count)} will be parked as expired, because the inbox no longer shows whether they were replayed. If they were not, then run: ${suggest(`dlq redrive${sourceFlags(repair)} --because expired --process-expired`)}`,
+});
 
 /** @throws UserError unless the repair is deployed for `only`, or without it for any source. */
 function requireDeployed(name: string, deployed: Sources | undefined, only: string | undefined): Repair {

@@ -1,14 +1,15 @@
 /** Selects the events of `events repair`: by their application, by their IDs, or by an earlier repair. */
 import { withRepairs } from '../../../lambda/authoring/repairs.ts';
+import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { forTenant, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
-import { isRepairSource, repairKey, repairSource } from '../../../lambda/core/repair.ts';
+import { isRepairSource, originalSource, repairKey, repairSource } from '../../../lambda/core/repair.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
 import { ruleFor } from '../../../lambda/receive/rule-for.ts';
 import { sourceFlags } from '../../base/source-filter.ts';
 import { suggest } from '../../base/suggest.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type KnownEvent, type RecordedEvent, statusOf, summaryOf } from '../../records/event-summary.ts';
-import { readRepairs } from '../../records/find-repairs.ts';
+import { findRepairs, keysOf, readRepairs } from '../../records/find-repairs.ts';
 import { type EventFilter, matches } from '../../records/search-history.ts';
 import { isClearedForRerun, isWaitingInQueue } from '../../records/sent-mark.ts';
 import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied, skipOfStep } from '../correction/select-applied.ts';
@@ -18,6 +19,7 @@ import { judgeRepaired, selectRepaired } from './select-repaired.ts';
 import { suggestRedriveStopped } from './stop-repair.ts';
 
 const OTHER_TYPE = 'the repair has no handler for the event type';
+const ROW_EXPIRED = 'not checked, because the inbox row has expired';
 
 /** Lists the events that match, with the reason for each one that needs no repair or cannot have it. */
 export async function* selectRepairable(
@@ -44,16 +46,16 @@ export async function selectNamed(
   events: readonly RecordedEvent[],
   filter: EventFilter,
 ): Promise<readonly Candidate<Repairable>[]> {
-  function obstacleOf(event: RecordedEvent): Skip | undefined {
+  function obstacleOf({ event, skip }: Candidate<Repairable>): Skip | undefined {
     if (!handles(repair, event)) return { why: OTHER_TYPE };
     if (event.record.itemIndex === 'all') return { why: 'stored as a whole batch' };
     const status = statusOf(event);
-    if (status === 'archived') return { ...NOT_CHECKED, why: 'not checked, because the inbox row has expired' };
+    if (status === 'archived') return skip === NOT_CHECKED ? { ...skip, why: ROW_EXPIRED } : skip;
     if (status !== 'processed') return { why: 'not applied yet, or cleared' };
     return matches(event, filter) ? undefined : { why: 'excluded by the filters' };
   }
   const candidates = await judge(services, repair, events, filter);
-  return candidates.map(({ event, skip }) => ({ event, skip: obstacleOf(event) ?? skip }));
+  return candidates.map((each) => ({ ...each, skip: obstacleOf(each) ?? each.skip }));
 }
 
 const isOfRepair = ({ source = '' }: EventFilter): boolean => isRepairSource(source);
@@ -72,6 +74,8 @@ async function judge(
 ): Promise<readonly Candidate<Repairable>[]> {
   const keyOf = (event: RecordedEvent): string => repairKey(name, eventOf(event));
   const repairs = await readRepairs(services, events.map(keyOf));
+  const archived = events.filter(({ inbox }) => inbox === undefined);
+  const lastRepairs = await readLastRepairs(services, archived);
   const candidates = isOfRepair(filter)
     ? await judgeRepaired(services, events, filter)
     : events.map((event) => ({ event, skip: skipOfEvent(event, filter) }));
@@ -79,9 +83,32 @@ async function judge(
     const repair = repairs.get(keyOf(event));
     const ofPayload = hasPayload(event) ? undefined : NO_PAYLOAD;
     const ofRepair = skipOfRepair(event, repair, filter, services.clock.now());
-    return { event: { ...event, repair }, skip: ofRepair ?? skip ?? ofPayload };
+    const last = skip === NOT_CHECKED ? lastRepairs.get(event.record.key) : undefined;
+    const ofEvent = last === undefined ? skip : skipWithHint(name, forTenant(last, filter.tenant));
+    return { event: { ...event, repair }, skip: ofRepair ?? ofEvent ?? ofPayload };
   });
 }
+
+/** The source of the repair that was last applied to each event, without its tenant, by the event's key. */
+async function readLastRepairs(
+  services: HistoryServices,
+  events: readonly RecordedEvent[],
+): Promise<ReadonlyMap<string, string>> {
+  const appliedAt = ({ inbox }: KnownEvent): number => inbox?.row.application?.at ?? 0;
+  const repairs = await findRepairs(services, events.flatMap(keysOf));
+  const applied = repairs.filter((each) => statusOf(each) === 'processed').sort((a, b) => appliedAt(a) - appliedAt(b));
+  return new Map(
+    applied
+      .map(summaryOf)
+      .map(({ source, eventId }) => [inboxKey(originalSource(source), eventId), withoutTenant(source)]),
+  );
+}
+
+/** A repair's row outlives its event's, so the source of an earlier repair still selects the event. */
+const skipWithHint = (name: string, earlier: string): Skip => ({
+  ...NOT_CHECKED,
+  why: `${ROW_EXPIRED}. Leave out older events with --from or, if every event of ${earlier} needs this repair, run: ${suggest(`events repair${sourceFlags({ source: earlier })}`, name)}`,
+});
 
 function skipOfRepair(
   event: RecordedEvent,

@@ -260,6 +260,27 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     expect([notes, await h.balances()]).toEqual([expect.stringMatching(/Warning: .*2 events.*expired/), UNREPAIRED]);
   });
 
+  it.each(['--source ledger --release bad', 'b1'])(
+    'is suggested for an undone event whose row has expired, and corrects it (%s)',
+    async (selection) => {
+      const h = await aWrongRepair();
+      await h.run(STOP);
+      h.clock.advance(1000);
+      await h.run(UNDO);
+      await h.workAll();
+      await h.passDays(15);
+
+      let { notes } = await h.run(`events repair tenfold-2 ${selection} --yes`);
+      for (const command of [/events repair tenfold-2 .*/, /dlq redrive .*/]) {
+        expect(notes).toMatch(command);
+        ({ notes } = await h.run(`${notes.match(command)?.[0]} --yes`));
+        await h.workAll();
+      }
+
+      expect(await h.balances()).toEqual({ ...UNREPAIRED, b1: 1 });
+    },
+  );
+
   it.each([
     ['after', days(1), 0],
     ['before', -days(1), 2],
