@@ -53,8 +53,9 @@ export async function noteUnfinished(
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
     const discard = 'dlq discard --stop-replays';
     if (isConfirmed) {
-      const command = discardOf(discard, idsFlag(unapplied.map(({ key }) => key)));
-      terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${command}`));
+      const commands = new Set(idsFlags(unapplied.map(({ key }) => key)).map((ids) => discardOf(discard, ids)));
+      for (const command of commands)
+        terminal.note(printable(`An erased event cannot be parked. Delete those in the DLQ with: ${command}`));
     } else noteCommands(unapplied, 'events park', discard);
   }
   const backfilled = (await findPossiblyBackfilled(services, events)).map(summaryOf);
@@ -111,16 +112,36 @@ export function noteStillUnfinished(
   const events = [...keys].map(splitKey);
   const commands = [
     ...forEachSource(`events park --messages ${why}`, events),
-    suggest(`dlq discard --queue outbox ${idsFlag(messages.map(({ id }) => id))} ${why}`),
+    ...idsFlags(messages.map(({ id }) => id)).map((ids) => suggest(`dlq discard --queue outbox ${ids} ${why}`)),
     ...(inbox === true ? forEachSource(`events erase --inbox ${why}`, events) : []),
   ];
   for (const command of commands) terminal.note(printable(`  ${command}`));
 }
 
-const idsFlag = (ids: readonly string[]): string => `--ids ${ids.map(shellWord).join(' ')}`;
+/** Leaves room for the rest of a command within the shortest limit of a shell: 8,191 characters in cmd.exe. */
+const MAX_ID_BYTES = 7000;
 
-/** One command for each source, with the IDs of its events. */
+/** Splits IDs into groups that each fit in one command line. */
+function splitIds(ids: readonly string[]): readonly (readonly string[])[] {
+  const groups: string[][] = [];
+  let room = 0;
+  for (const id of new Set(ids)) {
+    const bytes = Buffer.byteLength(shellWord(id)) + 1;
+    if (bytes > room) {
+      groups.push([]);
+      room = MAX_ID_BYTES;
+    }
+    groups.at(-1)?.push(id);
+    room -= bytes;
+  }
+  return groups;
+}
+
+const idsFlags = (ids: readonly string[]): readonly string[] =>
+  splitIds(ids).map((group) => `--ids ${group.map(shellWord).join(' ')}`);
+
+/** The commands for each source, with the IDs of its events. */
 const forEachSource = (command: string, events: readonly ReturnType<typeof splitKey>[]): readonly string[] =>
-  [...groupBy(events, ({ source }) => source)].map(([source, ofSource]) =>
-    suggest(command, source, ...new Set(ofSource.map(({ eventId }) => eventId))),
+  [...groupBy(events, ({ source }) => source)].flatMap(([source, ofSource]) =>
+    splitIds(ofSource.map(({ eventId }) => eventId)).map((ids) => suggest(command, source, ...ids)),
   );

@@ -62,6 +62,23 @@ describe('events erase', () => {
     expect([codes, api.sent]).toEqual([[0, 0, 0], ['ledger#b1#1']]);
   });
 
+  it('splits the commands that are too long for a shell, which together reach every message', async () => {
+    const { run, api, pass, payAs, consume } = await failedReceipts();
+    for (let n = 0; n < 45; n += 1) await payAs('cus_a', `${n}`.padEnd(180, 'x'));
+    await consume();
+
+    const { notes } = await run('events erase --tag cus_a --inbox --reason request --yes');
+    const commands = notes.slice(notes.indexOf('46 events erased')).match(/(?<=npx oncehook ).*/g) ?? [];
+    const codes: unknown[] = [];
+    for (const command of commands) codes.push((await run(`${command} --yes`)).code);
+    api.recover();
+    await pass(10);
+
+    expect(Math.max(...commands.map(({ length }) => length))).toBeLessThan(7500);
+    expect([codes, api.sent]).toEqual([[0, 0, 0, 0, 0, 0], ['ledger#b1#1']]);
+    expect((await run('dlq list --queue outbox')).printed.join()).not.toContain('xxx');
+  });
+
   it('suggests one command that deletes the parked events which --yes erases', async () => {
     const { run, release, deliver, parked } = await aMailer();
     release('good', { on: { broken: () => Promise.reject(new Permanent('no plan')) } });
