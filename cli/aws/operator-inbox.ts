@@ -130,13 +130,15 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
     attention,
     /** All keys in the attention index, a page at a time and in no order. */
     async *attentionPages(status: AttentionStatus): AsyncIterable<readonly string[]> {
-      for (let shard = 0; shard < ATTENTION_SHARDS; shard += 1) {
-        let from: WireItem | undefined;
-        do {
-          const { items, next } = await queryAttention(status, shard, from);
-          yield items.flatMap(({ id }) => id?.S ?? []);
-          from = next;
-        } while (from !== undefined);
+      const first = await Promise.all(
+        Array.from({ length: ATTENTION_SHARDS }, (_, shard) => queryAttention(status, shard, undefined)),
+      );
+      for (let [shard, page] of first.entries()) {
+        for (;;) {
+          yield page.items.flatMap(({ id }) => id?.S ?? []);
+          if (page.next === undefined) break;
+          page = await queryAttention(status, shard, page.next);
+        }
       }
     },
     /** The keys in the attention index, with one request per shard. `undefined` if there may be more than `limit`. */

@@ -1,4 +1,5 @@
 import type { Clock } from '../../lambda/core/ports.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
@@ -11,6 +12,8 @@ export interface EventServices {
   /** `undefined` when history is off. */
   readonly history: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
+  /** Called for each page of a search of history but the last, with its number of keys and the time that it reached. */
+  readonly onSearchProgress?: (examined: number, reached: EpochMs) => void;
 }
 
 export interface HistoryServices extends EventServices {

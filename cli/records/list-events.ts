@@ -42,7 +42,7 @@ async function listFromHistory(services: HistoryServices, query: EventQuery, lim
   for await (const page of searchHistory(services, { ...query, pageSize })) {
     const taken = page.events.slice(0, limit - events.length);
     events.push(...taken.map(summaryOf));
-    examined += pageSize;
+    examined += page.examined;
     if (taken.length < page.events.length) return { events, cursor: taken.at(-1)?.cursor };
     if (events.length === limit || examined >= MAX_EXAMINED) return { events, cursor: page.cursor };
   }

@@ -7,13 +7,14 @@ import {
   partitionsOf,
   positionAt,
   type Timeline,
+  timeOf,
 } from '../../lambda/core/history/timeline.ts';
 import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { eventOfMessage, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { isRepairSource } from '../../lambda/core/repair.ts';
-import type { EpochMs } from '../../lambda/core/time.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
@@ -60,18 +61,23 @@ export interface HistorySearch extends EventFilter {
   readonly bodyId?: string;
   readonly oldestFirst?: boolean;
   readonly cursor?: string | undefined;
-  /** Index entries to examine for one page, up to {@link MAX_PAGE_SIZE}. @default 100 */
+  /** The most records to read for one page, up to 100. @default 100 */
   readonly pageSize?: number;
 }
 
-/** A query returns at most 1,000 entries, which must include the cursor's own and one that shows whether more follow. */
-export const MAX_PAGE_SIZE = 998;
+/**
+ * How many keys a search by source or tenant reads from each partition at once. It selects by the key, so a large query
+ * reads no more records. This many keys fit in one response of 1 MB.
+ */
+const KEYS_PER_QUERY = 1000;
 
 export interface HistoryPage {
   /** Each event has the cursor that continues after it. */
   readonly events: readonly (RecordedEvent & { readonly cursor: string })[];
   /** Absent on the last page. */
   readonly cursor: string | undefined;
+  /** The number of index entries that the page accounts for. */
+  readonly examined: number;
 }
 
 /** Searches history page by page. The requests for one page do not depend on the size of the table. */
@@ -80,21 +86,40 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
   if (tag === '' || Buffer.byteLength(tag ?? '') > MAX_TAG_BYTES) return;
   const candidates = (tag ?? search.bodyId) === undefined ? await attentionEntries(services, search) : undefined;
   const from = await indexStartOf(services, search);
+  const isByKey = (search.source ?? search.tenant) !== undefined;
+  // A query also returns the cursor's own entry, and one that shows whether more follow.
+  const limit = isByKey ? KEYS_PER_QUERY : pageSize + 2;
   let { cursor } = search;
   do {
-    const found = candidates ?? (await readIndex(services, { ...search, from, cursor }, pageSize + 1));
-    const entries = afterCursor(found, { ...search, cursor });
-    const page = entries.slice(0, pageSize);
-    cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
-    const wanted = page.filter(({ key }) => matchesSource(key, search));
-    const events: HistoryPage['events'][number][] = [];
-    for (let n = 0; n < wanted.length; n += MAX_KEYS_AT_ONCE)
-      events.push(...(await readEvents(services, wanted.slice(n, n + MAX_KEYS_AT_ONCE))));
-    for (const event of events) search.onRead?.(event);
-    const matching = events.filter((event) => matches(event, search));
-    yield { events: await withMessageStatus(services, matching, search.messageStatus), cursor };
+    const partitions =
+      candidates === undefined ? await readIndex(services, { ...search, from, cursor }, limit) : [candidates];
+    const found = afterCursor(partitions.flat(), { ...search, cursor });
+    const endOfPage = found.length > pageSize ? found[pageSize - 1]?.position : undefined;
+    const end = isByKey ? nearestEnd(partitions, search) : endOfPage;
+    const entries = found.filter(({ position }) => end === undefined || !follows(position, end, search));
+    const wanted = entries.filter(({ key }) => matchesSource(key, search));
+    for (let n = 0; n === 0 || n < wanted.length; n += pageSize) {
+      const page = wanted.slice(n, n + pageSize);
+      const isLast = n + pageSize >= wanted.length;
+      cursor = isLast ? end : page.at(-1)?.position;
+      const events = page.length === 0 ? [] : await readEvents(services, page);
+      for (const event of events) search.onRead?.(event);
+      const matching = events.filter((event) => matches(event, search));
+      const examined = isLast ? entries.length - n : pageSize;
+      if (cursor !== undefined) services.onSearchProgress?.(examined, epochMs(timeOf(cursor)));
+      yield { events: await withMessageStatus(services, matching, search.messageStatus), cursor, examined };
+    }
   } while (cursor !== undefined);
 }
+
+/** The position up to which every partition has been read, or `undefined` if none has more entries. */
+function nearestEnd(partitions: readonly (readonly IndexEntry[])[], search: HistorySearch): string | undefined {
+  const ends = partitions.flatMap((entries) => entries[KEYS_PER_QUERY - 1]?.position ?? []);
+  return ends.sort((a, b) => (follows(a, b, search) ? 1 : -1))[0];
+}
+
+const follows = (position: string, other: string, { oldestFirst = false }: HistorySearch): boolean =>
+  oldestFirst ? position > other : position < other;
 
 /**
  * Limits `searchLegacy` to 1,000 records. The scheduled cleanup eventually moves the others to the current timelines.
@@ -145,26 +170,25 @@ async function indexStartOf({ deployment }: HistoryServices, filter: EventFilter
   return oldest === undefined || oldest < from ? oldest : from;
 }
 
-/** Reads the next `count` entries of every partition that can hold a match. */
-async function readIndex({ history }: HistoryServices, search: HistorySearch, count: number): Promise<IndexEntry[]> {
+/** Reads the next `limit` entries of every partition that can hold a match. */
+async function readIndex(
+  { history }: HistoryServices,
+  search: HistorySearch,
+  limit: number,
+): Promise<(readonly IndexEntry[])[]> {
   const { cursor, oldestFirst = false } = search;
   const from = search.from === undefined ? undefined : positionAt(Math.max(0, search.from));
   const to = search.to === undefined ? undefined : positionAt(search.to + 1);
   const range = oldestFirst ? { from: cursor ?? from, to } : { from, to: cursor ?? to, newestFirst: true };
-  // The range includes the cursor's own entry.
-  const found = await Promise.all(
-    partitionsFor(search).map((each) => history.query({ ...each, ...range, limit: count + 1 })),
-  );
-  return found.flat();
+  return Promise.all(partitionsFor(search).map((each) => history.query({ ...each, ...range, limit })));
 }
 
-function afterCursor(entries: readonly IndexEntry[], { cursor, oldestFirst = false }: HistorySearch): IndexEntry[] {
+function afterCursor(entries: readonly IndexEntry[], search: HistorySearch): IndexEntry[] {
   // An event that is moving between timelines can be in two partitions.
   const unique = new Map(entries.map((entry) => [entry.key, entry]));
-  const sorted = [...unique.values()]
-    .filter(({ position }) => cursor === undefined || (oldestFirst ? position > cursor : position < cursor))
-    .sort((a, b) => (a.position < b.position ? -1 : 1));
-  return oldestFirst ? sorted : sorted.reverse();
+  return [...unique.values()]
+    .filter(({ position }) => search.cursor === undefined || follows(position, search.cursor, search))
+    .sort((a, b) => (follows(a.position, b.position, search) ? 1 : -1));
 }
 
 const TIMELINES_OF_STATUS: Partial<Record<EventStatus, readonly Timeline[]>> = {

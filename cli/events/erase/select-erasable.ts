@@ -9,7 +9,7 @@ import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summar
 import { isOwnSource } from '../../records/find-event.ts';
 import { findRepairs, keysOf, readRepairs, repairSourcesOf } from '../../records/find-repairs.ts';
 import { refuseWithoutTenant } from '../../records/refuse-without-tenant.ts';
-import { type EventFilter, MAX_PAGE_SIZE, searchHistory } from '../../records/search-history.ts';
+import { type EventFilter, searchHistory } from '../../records/search-history.ts';
 import { findEvent } from '../../records/show-event.ts';
 
 /** @throws UserError if one of the events is not found. */
@@ -48,12 +48,7 @@ async function findNamed(services: HistoryServices, name: EventName): Promise<re
 export async function findMatching(services: HistoryServices, filter: EventFilter): Promise<readonly KnownEvent[]> {
   const repairSources = (await repairSourcesOf(services)).filter((each) => originalSource(each) === filter.source);
   const found: KnownEvent[] = [];
-  // A tenant has few of the keys in the index, and only its own records are read.
-  const search = {
-    ...filter,
-    isByReceipt: true,
-    ...(filter.tenant !== undefined && { pageSize: MAX_PAGE_SIZE }),
-  } as const;
+  const search = { ...filter, isByReceipt: true } as const;
   for (const source of [...repairSources, filter.source])
     for await (const page of searchHistory(services, { ...search, source })) found.push(...page.events);
   const whole = wholeTenantOf(filter);

@@ -5,7 +5,7 @@ import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { plural } from '../../base/printable.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type RecordedEvent, statusOf } from '../../records/event-summary.ts';
-import { MAX_PAGE_SIZE, searchHistory } from '../../records/search-history.ts';
+import { searchHistory } from '../../records/search-history.ts';
 import { isClearedForRerun } from '../../records/sent-mark.ts';
 
 /** Each repair that is not discarded is in one count. `messages` counts the outbox messages of the applied ones. */
@@ -34,7 +34,7 @@ export async function readProgress(
   const counts = { applied: 0, messages: 0, running: 0, possiblyApplied: 0, waiting: 0, parked: 0 };
   for (const source of sources) {
     const from = isExhaustive ? undefined : await sequences.oldestRepairedAt(withoutTenant(source));
-    const search = { source, from, isByReceipt: true, pageSize: MAX_PAGE_SIZE } as const;
+    const search = { source, from, isByReceipt: true } as const;
     for await (const { events } of searchHistory(services, search)) {
       for (const repair of events) {
         const counter = counterOf(repair);

@@ -1,6 +1,12 @@
 /** What the `events` commands share in their declaration and their start. */
 import type { Command } from 'commander';
-import { type HistoryServices, openEventServices, requireHistory } from '../../records/event-services.ts';
+import { toIso } from '../../../lambda/core/time.ts';
+import {
+  type EventServices,
+  type HistoryServices,
+  openEventServices,
+  requireHistory,
+} from '../../records/event-services.ts';
 import type { Context } from '../../toolkit/context.ts';
 import { openTarget, type TargetOptions, wholeNumber, withTargetOptions } from '../../toolkit/options.ts';
 import { withFilterOptions } from './filter-options.ts';
@@ -16,5 +22,27 @@ Exit codes:
   0  success
   1  error`;
 
+/** A search reports its progress after both of these, so that neither a short nor a fast one fills the screen. */
+const PROGRESS_KEYS = 10_000;
+const PROGRESS_MS = 5000;
+
+/** Opens the services of a command, whose long searches then report their progress. */
+export async function openServices(options: TargetOptions, context: Context): Promise<EventServices> {
+  const { clock, terminal } = context;
+  const services = await openEventServices(await openTarget(options, context), clock);
+  let keys = 0;
+  let reportedAt = clock.now();
+  return {
+    ...services,
+    onSearchProgress(examined, reached) {
+      keys += examined;
+      if (keys < PROGRESS_KEYS || clock.now() - reportedAt < PROGRESS_MS) return;
+      terminal.note(`Still searching history, now at ${toIso(reached)}.`);
+      keys = 0;
+      reportedAt = clock.now();
+    },
+  };
+}
+
 export const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
-  requireHistory(await openEventServices(await openTarget(options, context), context.clock));
+  requireHistory(await openServices(options, context));

@@ -9,15 +9,15 @@ import {
   requireNamedEvents,
   withEventListArguments,
 } from '../../records/event-arguments.ts';
-import { type EventServices, type HistoryServices, openEventServices } from '../../records/event-services.ts';
+import type { EventServices, HistoryServices } from '../../records/event-services.ts';
 import type { KnownEvent } from '../../records/event-summary.ts';
 import { requireAuditInfo } from '../../toolkit/confirm.ts';
 import type { Context, ExitCode } from '../../toolkit/context.ts';
-import { openTarget, wholeNumber } from '../../toolkit/options.ts';
+import { wholeNumber } from '../../toolkit/options.ts';
 import { DEFAULT_RATE } from '../../toolkit/pace.ts';
 import { everyTenant } from '../repair/stop-repair.ts';
 import { type BulkOptions, type BulkPlan, type Candidate, previewAndRun, selectionOf } from '../shared/bulk.ts';
-import { filteredCommand, parseLimit } from '../shared/command-parts.ts';
+import { filteredCommand, openServices, parseLimit } from '../shared/command-parts.ts';
 import { type FilterOptions, filterOf, hasFilter } from '../shared/filter-options.ts';
 import { watchFilter } from '../shared/watch-filter.ts';
 import {
@@ -122,7 +122,7 @@ async function open(
   if ((name !== undefined) === (hasFilter(options, name) || options.all === true)) {
     throw new UserError(`Select the events to ${command} with either an event ID, filters such as --source, or --all.`);
   }
-  return openEventServices(await openTarget(options, context), context.clock);
+  return openServices(options, context);
 }
 
 async function controlMessages(
