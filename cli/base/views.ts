@@ -179,6 +179,8 @@ export interface EventRow extends EventKey {
 export interface EventPage {
   readonly events: readonly EventRow[];
   readonly cursor: string | undefined;
+  /** Set if a search of history stopped without a match: the time of receipt that it reached. */
+  readonly searchedTo?: string;
   /** Set if the search for an ID among the tenants stopped early, so that more of them may have it. */
   readonly mayMissTenants?: true;
 }

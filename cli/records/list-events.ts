@@ -1,5 +1,7 @@
+import { timeOf } from '../../lambda/core/history/timeline.ts';
 import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { epochMs, toIso } from '../../lambda/core/time.ts';
 import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
 import { type EventSummary, summaryOf } from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
@@ -18,6 +20,8 @@ export interface EventPage {
   readonly events: readonly EventSummary[];
   /** The cursor of the next page, absent on the last page. Even a short or empty page can have a cursor. */
   readonly cursor: string | undefined;
+  /** Set if a search of history stopped without a match: the time of receipt that it reached. */
+  readonly searchedTo?: string;
 }
 
 /** Bounds the time and cost of one call whose filter matches few events. */
@@ -29,6 +33,8 @@ export async function listEvents(services: EventServices, query: EventQuery): Pr
   const { events, cursor } = await (services.history === undefined
     ? listFromInbox(services, query, limit)
     : listFromHistory(requireHistory(services), query, limit));
+  if (events.length === 0 && cursor !== undefined && services.history !== undefined)
+    return { events, cursor, searchedTo: toIso(epochMs(timeOf(cursor))) };
   return { events: await withConsumerStatus(services, events), cursor };
 }
 

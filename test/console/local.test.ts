@@ -42,6 +42,24 @@ it('shows empty, loading and error states', async () => {
   await expectMain(page).toContain('Nothing is parked');
 });
 
+it('continues a search past pages without a match, and shows how far back it has read', async () => {
+  const cursors = ['2026-01-09T00:00:00.000Z', '2026-01-08T00:00:00.000Z'];
+  const slowPage = Promise.withResolvers<void>();
+  const page = await open('overview');
+  await page.route('**/api/events*', async (route) => {
+    const n = cursors.indexOf(new URL(route.request().url()).searchParams.get('cursor') ?? '');
+    if (n === 1) await slowPage.promise;
+    await route.fulfill({ json: { events: [], cursor: cursors[n + 1], searchedTo: cursors[n + 1] } });
+  });
+
+  await page.goto(`${aws.consoleUrl}#/events?tenant=quiet`);
+
+  await expectMain(page).toMatch(/Searching… No matches back to Jan 8/);
+  await audit(page, 'searching');
+  slowPage.resolve();
+  await expectMain(page).toContain('No matching events');
+});
+
 describe('with an applied, a failed and an ignored event of one customer', () => {
   beforeAll(async () => {
     await deliver(aws, 'evt_paid', 'invoice.paid', 'cus_7');

@@ -1,16 +1,17 @@
 import type { VNode } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { EventPage, EventRow } from '../../../base/views.ts';
 import { TAG_CAVEAT } from '../../../records/tag-caveat.ts';
 import { EventTable } from '../components/event-table.tsx';
 import { Filters } from '../components/filters.tsx';
 import { PageHeading } from '../components/layout.tsx';
 import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
+import { Time } from '../components/values.tsx';
 import { AllWaitingButtons } from '../components/waiting-actions.tsx';
 import { plural, visible } from '../format.ts';
 import { type Query, withQuery } from '../request.ts';
 import { href, navigate, type ViewProps } from '../route.ts';
-import { useResource } from '../use-resource.ts';
+import { type Resource, useResource } from '../use-resource.ts';
 
 /** The filters of the buttons for all waiting events or messages. A search has them if it found a tag with a failed message. */
 function useWaitingFilters({ q, ...filters }: Query, events: readonly EventRow[]): Query | undefined {
@@ -22,13 +23,32 @@ function useWaitingFilters({ q, ...filters }: Query, events: readonly EventRow[]
   return failedTag.current === q ? { ...filters, tag: q, messageStatus: 'failed' } : undefined;
 }
 
+/** Loads a page of events or, if that has no match, the next page that has one. Only those two pages are refreshed. */
+function useSearch(query: Query, refreshMs: number | undefined): Resource<EventPage> {
+  const path = withQuery('api/events', query);
+  const first = useResource<EventPage>(path, refreshMs);
+  const [skipped, setSkipped] = useState<{ readonly path: string; readonly page: EventPage }>();
+  const passed = skipped?.path === path && first.data?.searchedTo !== undefined ? skipped.page : undefined;
+  const later = useResource<EventPage>(
+    passed && withQuery('api/events', { ...query, cursor: passed.cursor }),
+    refreshMs,
+  );
+  const current = passed === undefined ? first : { data: passed, ...later };
+  const { data } = current;
+  useEffect(() => {
+    if (data === undefined) setSkipped(undefined);
+    else if (data.searchedTo !== undefined) setSkipped({ path, page: data });
+  }, [path, data]);
+  return current;
+}
+
 export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
   const { q } = filters;
   const isFiltered = Object.keys(filters).length > 0;
   // Without history, each refresh is a billed scan of the inbox.
   const [isLive, setLive] = useState(session.isLocal || session.hasHistory);
-  const page = useResource<EventPage>(withQuery('api/events', query), isLive ? session.refreshMs : undefined);
+  const page = useSearch(query, isLive ? session.refreshMs : undefined);
   const [showsFilters, setShowsFilters] = useState(Object.keys(filters).some((name) => name !== 'q'));
   // A cursor leads only to the next page, so remember each page's predecessor in order to page backward.
   const previous = useRef(new Map<string | undefined, string | undefined>()).current;
@@ -82,8 +102,14 @@ export function Events({ session, query }: ViewProps): VNode {
       )}
       <div class="card">
         <Loaded resource={page}>
-          {({ events, cursor: next }) => {
+          {({ events, cursor: next, searchedTo }) => {
             if (events.length > 0) return <EventTable label="Events" events={events} showsErrors />;
+            if (searchedTo !== undefined)
+              return (
+                <Empty title="Searching…">
+                  No matches back to <Time at={searchedTo} />
+                </Empty>
+              );
             if (next !== undefined)
               return <Empty title="No matches on this page">Select Next to keep searching.</Empty>;
             if (cursor !== undefined) return <Empty title="No more events" />;

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { IndexEntry } from '../../../../../cli/aws/operator-history.ts';
 import { requireHistory } from '../../../../../cli/records/event-services.ts';
+import { listEvents } from '../../../../../cli/records/list-events.ts';
 import { searchHistory } from '../../../../../cli/records/search-history.ts';
 import { newRecord } from '../../../../../lambda/core/history/history-record.ts';
 import { indexKeysOf } from '../../../../../lambda/core/history/timeline.ts';
@@ -82,3 +83,13 @@ it.each([false, true])(
     expect(resumed).toEqual(whole);
   },
 );
+
+it('says how far back a page without a match has read, until the search ends', async () => {
+  const { services } = await aLargeHistory(6000, 1000);
+
+  const first = await listEvents(services, { tenant: 'quiet' });
+  const last = await listEvents(services, { tenant: 'quiet', cursor: first.cursor });
+
+  expect(first).toMatchObject({ events: [], searchedTo: expect.stringMatching(/^2026-11-30T23:59:55/) });
+  expect(last).toEqual({ events: [], cursor: undefined });
+});
