@@ -14,7 +14,7 @@ const ADVICE = {
   'failed-call':
     'A step returned an AWS response with failed or unprocessed entries, or with a FunctionError, and was recorded as done. The log names the step. Check what is missing, and make the step throw in that case, or use publish().',
   'suspect-name':
-    'An alsoOnce name or order.resource contains undefined, null, NaN or [object Object], so other events with that name may have been skipped. Check the ID before you use it. Then list the superseded events, and replay those that were skipped wrongly. If the name is correct, add the warning to ignoreWarnings.',
+    'An alsoOnce name or order.resource contains undefined, null, NaN or [object Object], so other events with that name may have been skipped. Check the ID before you use it. Then list the superseded events, and replay those that were skipped wrongly. Do not replay the event that was applied, because a replay repeats its writes. If the name is correct, add the warning to ignoreWarnings.',
   'outside-query':
     "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Await every query and use the ambient client that you passed to the adapter, or wrap the query in outsideTransaction().",
   'caught-error':
