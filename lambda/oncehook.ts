@@ -25,6 +25,7 @@ export {
   type TopicHandlers,
 } from './authoring/once-consumer.ts';
 export { type Tables, tables } from './authoring/tables.ts';
+export type { TenantEvent, TenantHandler } from './authoring/tenant-handler.ts';
 export type { HandlerWarning, IgnorableWarning } from './core/event-warning.ts';
 export type {
   EventRule,

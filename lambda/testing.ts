@@ -3,6 +3,7 @@
  */
 import type { TableReader } from './adapters/dynamodb/table-reader.ts';
 import type { Consumer } from './authoring/once-consumer.ts';
+import type { TenantEntry } from './authoring/tenant-handler.ts';
 import { topicsOf } from './authoring/topic-map.ts';
 import { messageRule } from './consume/message-rule.ts';
 import {
@@ -85,11 +86,12 @@ export interface Attempt {
  * expect(attempted.messages).toEqual([{ topic: 'receipt.requested', payload: { … }, group: undefined }]);
  */
 export async function attempt<Body>(
-  handler: Handler<Body> | EventRule<Body>,
+  handler: Handler<Body> | EventRule<Body> | TenantEntry<Body>,
   sample: Sample<Body>,
   options: AttemptOptions = {},
 ): Promise<Attempt> {
-  const rule: SourceRule<Body> = typeof handler === 'function' ? { handle: handler } : handler;
+  // The sample of a `TenantHandler` supplies its tenant.
+  const rule = (typeof handler === 'function' ? { handle: handler } : handler) as SourceRule<Body>;
   const { strict, ignoreWarnings } = options;
   const claim = claimFor(sample, options);
   const ran: Record<string, unknown> = {};

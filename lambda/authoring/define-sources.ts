@@ -33,6 +33,7 @@ import type {
   PresetsBySource,
   SourceDefinitions,
   TypedSourceDefinitions,
+  UntypedSource,
 } from './source-definitions.ts';
 import { typeAsIdProblems } from './type-as-id.ts';
 
@@ -131,14 +132,16 @@ export function defineSources<const Bodies extends BodiesBySource, const Presets
   hooks?: HandlerOptions,
 ): Sources;
 export function defineSources(
-  sources: Readonly<Record<string, AcceptedSource<Readonly<Record<string, never>>>>>,
+  sources: Readonly<Record<string, UntypedSource<Readonly<Record<string, never>>>>>,
   hooks: HandlerOptions = {},
 ): Sources {
   const problems = Object.keys(sources).length === 0 ? ['no source is defined'] : [];
   problems.push(...hookProblems(hooks));
   const { onOutcome, ...forRules } = { ...hooks };
   const defined = new Map<string, Source>();
-  for (const [name, definition] of Object.entries(sources)) {
+  // A source with `findTenant` runs no event without a tenant, so a `TenantHandler` needs no treatment of its own.
+  const definitions = Object.entries(sources) as [string, AcceptedSource<Readonly<Record<string, never>>>][];
+  for (const [name, definition] of definitions) {
     const { problems: wrong, values } = readOptions(definition, OPTIONS);
     const found = isName(name)
       ? [...wrong]

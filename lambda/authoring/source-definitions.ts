@@ -6,7 +6,9 @@ import type { EventRule } from '../core/handler/handler.ts';
 import type { StandardSchema } from '../core/handler/standard-schema.ts';
 import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
 import type { TypedBodies } from '../providers/engine/typed-bodies.ts';
+import type { FindTenant } from './find-tenant.ts';
 import type { EventEntry, RepairEntry, SourceDefinition } from './source.ts';
+import type { TenantEntry } from './tenant-handler.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: a source with only inline handlers infers `unknown`, which no other constraint admits
 export type BodiesBySource = Readonly<Record<string, any>>;
@@ -21,9 +23,19 @@ export interface AcceptedSource<Bodies> extends Omit<SourceDefinition<never>, 'o
   readonly on: { readonly [Type in keyof Bodies]: AcceptedEntry<Bodies[Type]> };
 }
 
+/** A source with `findTenant`, which also accepts a `TenantHandler`. */
+interface TenantSource<Bodies> extends Omit<SourceDefinition<never>, 'on' | 'repairs'> {
+  readonly findTenant: FindTenant;
+  readonly on: { readonly [Type in keyof Bodies]: AcceptedEntry<Bodies[Type]> | TenantEntry<Bodies[Type]> };
+  // biome-ignore lint/suspicious/noExplicitAny: each handler declares its own body type
+  readonly repairs?: Readonly<Record<string, Readonly<Record<string, RepairEntry<any> | TenantEntry<any, 'order'>>>>>;
+}
+
+export type UntypedSource<Bodies> = AcceptedSource<Bodies> | TenantSource<Bodies>;
+
 /** A `SourceDefinition` for each source name. No preset has SDK types, so each handler declares its own body type. */
 export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource> = {
-  readonly [Name in keyof Bodies]: AcceptedSource<Bodies[Name]>;
+  readonly [Name in keyof Bodies]: UntypedSource<Bodies[Name]>;
 } & {
   readonly [Name in keyof Presets]: SuggestedTypes<Presets[Name], NoInfer<At<Bodies, Name>>> & {
     readonly provider: Presets[Name] & TypedBodies<Readonly<Record<string, never>>>;
@@ -32,11 +44,13 @@ export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends Pre
 
 /** A `SourceDefinition` for each source name, where some preset has SDK types. */
 export type TypedSourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource, Outputs> = {
-  readonly [Name in keyof Bodies]: IsTyped<At<Presets, Name>> extends true ? unknown : AcceptedSource<Bodies[Name]>;
+  readonly [Name in keyof Bodies]: IsTyped<At<Presets, Name>> extends true ? unknown : UntypedSource<Bodies[Name]>;
 } & {
   readonly [Name in keyof Presets]: { readonly provider: Presets[Name] } & NoInfer<
     IsTyped<Presets[Name]> extends true
-      ? TypedSource<BodiesOf<Presets[Name]>, At<Outputs, Name>>
+      ?
+          | TypedSource<BodiesOf<Presets[Name]>, At<Outputs, Name>>
+          | TypedTenantSource<BodiesOf<Presets[Name]>, At<Outputs, Name>>
       : SuggestedTypes<Presets[Name], NoInfer<At<Bodies, Name>>> & InlineHandlers<At<Bodies, Name>>
   >;
 } & {
@@ -55,7 +69,7 @@ type IsTyped<Preset> = [keyof BodiesOf<Preset>] extends [never] ? false : true;
  * parameters.
  */
 type InlineHandlers<Bodies> = [keyof Bodies] extends [never]
-  ? AcceptedSource<Readonly<Record<string, unknown>>>
+  ? UntypedSource<Readonly<Record<string, unknown>>>
   : unknown;
 
 interface Schemas<Outputs> {
@@ -63,23 +77,37 @@ interface Schemas<Outputs> {
 }
 
 /** A source whose keys select the body type. A rule's schema takes precedence, since the handler receives its output. */
-interface TypedSource<Bodies, Outputs> extends Omit<SourceDefinition<never>, 'on' | 'provider' | 'repairs'> {
+interface TypedSource<Bodies, Outputs, HasTenants = false>
+  extends Omit<SourceDefinition<never>, 'on' | 'provider' | 'repairs'> {
   readonly on: {
-    readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?: AcceptedEntry<
-      unknown extends At<Outputs, Key> ? BodyFor<Bodies, Key> : At<Outputs, Key>
+    readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?: TypedEntry<
+      unknown extends At<Outputs, Key> ? BodyFor<Bodies, Key> : At<Outputs, Key>,
+      HasTenants
     >;
   };
   readonly repairs?: {
     readonly [name: string]: {
       readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?:
         | (RepairEntry<BodyFor<Bodies, Key>> & { readonly schema?: undefined })
-        | RepairWithSchema;
+        | RepairWithSchema
+        | (HasTenants extends true ? TenantRepair<BodyFor<Bodies, Key>> : never);
     };
   };
 }
 
+interface TypedTenantSource<Bodies, Outputs> extends TypedSource<Bodies, Outputs, true> {
+  readonly findTenant: FindTenant;
+}
+
+type TypedEntry<Body, HasTenants> = AcceptedEntry<Body> | (HasTenants extends true ? TenantEntry<Body> : never);
+
 // biome-ignore lint/suspicious/noExplicitAny: the handler declares the type of the schema's output
 type RepairWithSchema = Omit<EventRule<any>, 'order'> & { readonly schema: StandardSchema<unknown, unknown> };
+
+type TenantRepair<Body> =
+  | (TenantEntry<Body, 'order'> & { readonly schema?: undefined })
+  // biome-ignore lint/suspicious/noExplicitAny: the handler declares the type of the schema's output
+  | (Extract<TenantEntry<any, 'order'>, { readonly handle: unknown }> & Pick<RepairWithSchema, 'schema'>);
 
 type Wildcards<Type> = Type extends `${infer Head}.${infer Rest}` ? `${Head}.${'*' | Wildcards<Rest>}` : never;
 
