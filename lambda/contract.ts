@@ -99,6 +99,12 @@ export const METRICS = {
   rejected: 'Rejected',
   /** Rejected deliveries whose signature is well-formed but matches no secret. Excludes the probes of `doctor`, and sources with `findTenant`. */
   wrongSignature: 'WrongSignature',
+  /** Deliveries to a known tenant that failed verification, usually because its secret is wrong. */
+  wrongTenantSignature: 'WrongTenantSignature',
+  /** Deliveries rejected after their signature was verified. Excludes the probes of `doctor`, and sources with `findTenant`. */
+  signedButRejected: 'SignedButRejected',
+  /** The probes of `doctor` among the rejected deliveries. */
+  rejectedProbes: 'RejectedProbes',
   /** Events signed with a source's previous secret, during a rotation. For a tenant, see the log field `secretIndex` instead. */
   previousSecret: 'PreviousSecret',
   /** Deliveries that got a 5xx response. */
@@ -207,6 +213,19 @@ export const LOG_FIELDS = {
 /** The `message` of an outcome line. */
 export const OUTCOME_MESSAGE = 'event outcome';
 
+/** The `message` of a rejected delivery's line. */
+export const REJECTION_MESSAGE = 'delivery rejected';
+
+/** The dashboard's Logs Insights widget for rejected deliveries. The CLI prints the query if the stack has no such widget. */
+export const REJECTIONS_WIDGET = {
+  title: 'Rejected deliveries by source, tenant and reason',
+  queryLines: [
+    `filter message = "${REJECTION_MESSAGE}" and not ispresent(${METRICS.rejectedProbes})`,
+    'stats count(*) as deliveries by source, tenant, tenantName, outcome, reason',
+    'sort deliveries desc',
+  ],
+} as const;
+
 /**
  * The SQS size limit for a message, including its attributes, and also for a whole batch. It was 256 KiB until August
  * 2025.
@@ -234,9 +253,9 @@ export const MAX_RECEIVES = {
  * The worker's environment variable from which the CLI learns what the deployed code understands. Version 1 added
  * `events retry` and `events park`, and came with the permissions for them and for `pause`. Version 2 came with the
  * release after 0.4.0, whose functions read the operator's newer notes, such as the switch that stops a repair, and
- * tenants' envelopes.
+ * tenants' envelopes. Version 3 came with 0.6.0, which counts rejections by cause and has the `REJECTIONS_WIDGET`.
  */
-export const WORKER_PROTOCOL = { variable: 'ONCEHOOK_WORKER_PROTOCOL', version: 2 } as const;
+export const WORKER_PROTOCOL = { variable: 'ONCEHOOK_WORKER_PROTOCOL', version: 3 } as const;
 
 /** The most messages in one SQS batch. */
 export const MAX_BATCH_MESSAGES = 10;

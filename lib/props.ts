@@ -311,6 +311,12 @@ export interface SettingsProps {
    */
   readonly alarmEmail?: string;
   /**
+   * Whether to add the alarm `EventWarnings`, which fires when an event or message is processed with a warning.
+   *
+   * @default false
+   */
+  readonly alarmOnWarnings?: boolean;
+  /**
    * The sustained rate limit of each source. Excess requests get a 429 response and are lost if the provider does not
    * retry, so use it to cap cost, not to slow a provider. A sustained flood at the default costs about $70 a day and
    * fires `ManyRefused`. The account's API Gateway quota (10,000, or 2,500 in some Regions) also applies.

@@ -72,7 +72,8 @@ export interface Telemetry {
   eventEnded(event: EndedEvent, outcome: EventOutcome, duration: DurationMs): void;
   /** Reports a message that the worker delayed without an outcome, and how long its event has been in the queue. */
   eventDelayed?(queuedFor: DurationMs): void;
-  deliveryRejected(request: InboundRequest, rejection: Rejection, isSource: boolean): void;
+  /** @param isVerified Whether the request's signature had been verified. */
+  deliveryRejected(request: InboundRequest, rejection: Rejection, isSource: boolean, isVerified?: boolean): void;
   /** Called before `eventEnded`, and not at all for an attempt that never reached its handler. */
   attemptMeasured(measures: AttemptMeasures): void;
   /** Logs a warning for operators. The fields must not contain payload data. */

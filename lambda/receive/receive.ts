@@ -36,11 +36,13 @@ export function createReceive(deps: ReceiveDeps): Receive {
   return async (request, invocation) => {
     // From verification on, a tenant's request has the qualified source.
     let source = sourceOf(deps.sources, request);
+    let isVerified = false;
     const reject = (rejection: Rejection): DeliveryOutcome => {
       deps.telemetry.deliveryRejected(
         { ...request, source: source?.name ?? request.source },
         rejection,
         source !== undefined,
+        isVerified,
       );
       return { kind: 'rejected', rejection, isEmpty: source?.provider.emptyAnswers ?? false };
     };
@@ -70,6 +72,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
         : await deps.verifyTenant(source, request, signedBytes, invocation);
     if (tenant !== undefined) source = { ...source, name: forTenant(source.name, tenant) };
     if (verified.kind !== 'verified') return reject(verified);
+    isVerified = true;
 
     const inflated = inflatedFirst ?? (await inflate(request.body, encoding, deps.maxBodyBytes));
     if (inflated.kind !== 'inflated') return reject(inflated);

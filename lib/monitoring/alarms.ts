@@ -5,7 +5,7 @@ import type { DeliveryQueues } from '../outbox/delivery-queues.ts';
 import { type Parts, usesSql } from '../parts.ts';
 import type { FunctionWithRole } from '../resources/function-with-role.ts';
 import type { AlarmDefinition } from './alarm-props.ts';
-import { eventsBacklogAlarms, historyBacklog } from './backlog.ts';
+import { eventsBacklogAlarms, historyBacklog, outboxQueueRetention } from './backlog.ts';
 import type { OwnMetrics } from './metrics.ts';
 
 /**
@@ -48,6 +48,8 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       atLeast: MANY_REFUSED,
       unit: 'responses',
     },
+    // The deliveries of tenants are not counted, so the alarm could never fire if every source has tenants.
+    ...(parts.sources.every(({ hasTenants }) => hasTenants) ? [] : [signedButRejected(total)]),
     {
       name: 'Parked',
       severity: 'high',
@@ -129,6 +131,7 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       atLeast: ITERATOR_AGE_MS,
       unit: 'ms',
     },
+    outboxQueueRetention(queues.outbox),
     {
       name: 'OutboxDlq',
       severity: 'high',
@@ -151,8 +154,25 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
     ...(reconciliation === undefined ? [] : [reconcileErrors(reconciliation.reconcile)]),
     ...(parts.history === undefined ? [] : [historyBacklog(parts.history), historyOverdue(highest)]),
     ...(usesSql(parts) ? [databaseUnavailable(total)] : []),
+    ...(parts.settings.alarmOnWarnings ? [eventWarnings(total)] : []),
   ];
 }
+
+const signedButRejected = (total: OwnMetrics['total']): AlarmDefinition => ({
+  name: 'SignedButRejected',
+  severity: 'high',
+  meaning: 'A correctly signed delivery was rejected. Its event is lost once the provider stops retrying.',
+  metric: total(METRICS.signedButRejected),
+  unit: 'responses',
+});
+
+const eventWarnings = (total: OwnMetrics['total']): AlarmDefinition => ({
+  name: 'EventWarnings',
+  severity: 'high',
+  meaning: 'An event or message was processed with a warning, so its data may be wrong.',
+  metric: total(METRICS.eventWarnings),
+  unit: 'events',
+});
 
 /** @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/quotas-queues.html */
 const inFlight = (name: string, queue: IQueue): AlarmDefinition => ({

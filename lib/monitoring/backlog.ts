@@ -86,6 +86,16 @@ export const eventsBacklogAlarms = (
   },
 ];
 
+/** The outbox queue's consumer is optional, and a message that nothing receives never reaches the DLQ. */
+export const outboxQueueRetention = (queue: IQueue): AlarmDefinition => ({
+  name: 'OutboxQueueRetention',
+  severity: 'high',
+  meaning: 'No consumer has caught up with the outbox queue for a week. SQS deletes a message after two weeks.',
+  metric: queue.metricApproximateNumberOfMessagesVisible({ ...HOURLY, statistic: Stats.MINIMUM }),
+  unit: 'messages',
+  periods: HOURS_OF_A_WEEK,
+});
+
 export const historyBacklog = ({ queue }: EventHistory): AlarmDefinition => ({
   name: 'HistoryBacklog',
   severity: 'medium',

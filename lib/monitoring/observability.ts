@@ -1,5 +1,5 @@
-import { Aws, Duration, Fn } from 'aws-cdk-lib';
-import { Alarm, type AlarmProps, Dashboard } from 'aws-cdk-lib/aws-cloudwatch';
+import { Annotations, Aws, Duration, Fn, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { Alarm, type AlarmProps, CfnAlarm, Dashboard } from 'aws-cdk-lib/aws-cloudwatch';
 import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { Construct } from 'constructs';
 import { METRICS } from '../../lambda/contract.ts';
@@ -41,6 +41,23 @@ function addDashboard(scope: Construct, parts: Parts, metrics: OwnMetrics): stri
   ]);
 }
 
+/** Uses an info message, because a warning would fail `cdk synth --strict`. */
+function noteSilentAlarms(scope: Construct, alarms: readonly Alarm[]): void {
+  const hasAction = ({ node: { defaultChild: alarm } }: Alarm): boolean =>
+    alarm instanceof CfnAlarm && Stack.of(scope).resolve(alarm.alarmActions ?? [])?.length > 0;
+  // Validation runs last, so it sees the actions that the app and its aspects have added.
+  scope.node.addValidation({
+    validate() {
+      if (!alarms.some(hasAction)) {
+        Annotations.of(scope).addInfo(
+          "The alarms notify nobody, so a lost event would go unnoticed. Set alarmEmail, or add actions to the construct's alarms.",
+        );
+      }
+      return [];
+    },
+  });
+}
+
 /** The dashboard, which shows dedup hits first, and the alarms. */
 export class Observability extends Construct {
   readonly dashboardUrl: string | undefined;
@@ -76,5 +93,6 @@ export class Observability extends Construct {
         add(`WrongSignature-${group[0]}`, wrongSignatureAlarm(metrics, group)),
       ),
     ];
+    if (settings.removalPolicy !== RemovalPolicy.DESTROY) noteSilentAlarms(this, this.alarms);
   }
 }

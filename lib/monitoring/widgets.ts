@@ -6,7 +6,7 @@ import {
   SingleValueWidget,
   Stats,
 } from 'aws-cdk-lib/aws-cloudwatch';
-import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE } from '../../lambda/contract.ts';
+import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE, REJECTIONS_WIDGET } from '../../lambda/contract.ts';
 import { type Parts, usesSql } from '../parts.ts';
 import { oldestEventAge, waitingMessages } from './backlog.ts';
 import type { OwnMetrics } from './metrics.ts';
@@ -107,6 +107,17 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
             ? []
             : [api.metricClientError({ label: '4xx' }), api.metricServerError({ label: '5xx' })]),
         ],
+      }),
+    ],
+
+    // A query, because a metric for each tenant or reason would be billed monthly.
+    [
+      new LogQueryWidget({
+        title: REJECTIONS_WIDGET.title,
+        width: 24,
+        height: HEIGHT,
+        logGroupNames: [receive.logGroup.logGroupName],
+        queryLines: [...REJECTIONS_WIDGET.queryLines],
       }),
     ],
 

@@ -103,7 +103,13 @@ describe('50 deliveries of two events', () => {
       ({ metric, firesWithoutData }) => metric.namespace === aws.metricNamespace && !firesWithoutData,
     );
 
-    expect(own.map(({ name }) => name)).toEqual(['Parked', 'Failed', 'OutboxStuck', 'ConsumerFailed']);
+    expect(own.map(({ name }) => name)).toEqual([
+      'SignedButRejected',
+      'Parked',
+      'Failed',
+      'OutboxStuck',
+      'ConsumerFailed',
+    ]);
     expect(own.filter((each) => isFiring(each, valuesOf(each)))).toEqual([]);
   });
 });
@@ -247,7 +253,7 @@ async function emitTheRest(): Promise<void> {
   unsent.end();
 }
 
-/** Metrics of features that this stack does not use: `deliverTo`, `forward`, history, scheduled reconciliation, PostgreSQL and rotation. */
+/** Metrics that other tests cause: those of `deliverTo`, `forward`, history, scheduled reconciliation, PostgreSQL, rotation and some rejections. */
 const ELSEWHERE: readonly string[] = [
   METRICS.delivered,
   METRICS.deliveryFailed,
@@ -257,6 +263,9 @@ const ELSEWHERE: readonly string[] = [
   METRICS.historyOverdueMs,
   METRICS.eventWarnings,
   METRICS.previousSecret,
+  METRICS.signedButRejected,
+  METRICS.wrongTenantSignature,
+  METRICS.rejectedProbes,
 ];
 
 describe('the metrics', () => {
@@ -271,8 +280,7 @@ describe('the metrics', () => {
 
   it('on the dashboard and in the alarms are all emitted with matching dimensions', () => {
     const own = [...shown.onDashboard, ...shown.alarms.map(({ metric }) => metric)].filter(
-      ({ namespace, name }) =>
-        namespace === aws.metricNamespace && name !== METRICS.eventWarnings && name !== METRICS.previousSecret,
+      ({ namespace, name }) => namespace === aws.metricNamespace && !ELSEWHERE.includes(name),
     );
 
     expect(own.length).toBeGreaterThan(20);
@@ -328,7 +336,7 @@ describe('the operator commands', () => {
     await prepare(2);
   });
 
-  it('succeed with the operator policy, and need every permission in it except one that only the console uses', async () => {
+  it('succeed with the operator policy, and need every permission in it except that for alarms', async () => {
     for (const [n, { args, stdin, code = 0 }] of commands(1).entries()) {
       const who = await aws.asPrincipal({ policy: operatorPolicy() });
 
@@ -353,7 +361,7 @@ describe('the operator commands', () => {
       ({ action, resource }) =>
         ![...neededBy.keys()].some((each) => each.action === action && each.resource === resource),
     );
-    // Only the console reads alarms.
+    // The emulator does not support this action, so it records no use of it.
     expect(unneeded.map(({ action }) => action)).toEqual(['cloudwatch:DescribeAlarms']);
   });
 

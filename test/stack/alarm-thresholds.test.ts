@@ -26,6 +26,7 @@ const MINUTE_MS = 60_000;
 const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; readonly firing: readonly number[] }>> = {
   NotAcknowledged: { quiet: [0, 0, 0], firing: [0, 1, 0] },
   ManyRefused: { quiet: [300, 300, 300, 99], firing: [300, 300, 300, 100] },
+  SignedButRejected: { quiet: [], firing: [1] },
   Parked: { quiet: [], firing: [1] },
   EventsDlq: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 0, 0] },
   Failed: { quiet: [], firing: [1] },

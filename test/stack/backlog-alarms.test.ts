@@ -5,24 +5,24 @@ import { days, hours, seconds } from '../../lambda/core/time.ts';
 import { defineSources, hmac } from '../../lambda/oncehook.ts';
 import type { Metric, MetricValue } from '../../packages/local/monitoring/metric.ts';
 import { measureQueue } from '../../packages/local/sqs/queue-metrics.ts';
-import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
-import { createResolver } from '../../packages/local/template/resolver.ts';
-import { resourcesOf } from '../../packages/local/template/resource-types.ts';
-import { parseTemplate, recordOf } from '../../packages/local/template/template.ts';
-import { firesAt } from '../support/alarm-over-time.ts';
+import { firesAt, resolvedAlarms } from '../support/alarm-over-time.ts';
 import { createReceiver, DEAD_LETTERS, EVENTS, type Receiver } from '../support/receiver.ts';
 import { valuesIn } from '../support/shown-metrics.ts';
 import { collectWrittenLines } from '../support/written-lines.ts';
 import { aHistory, HISTORY_QUEUE } from '../unit/history/a-history.ts';
 import { aStack } from './a-stack.ts';
 
-const { stack, template: synthesized } = aStack({ context: { history: true } });
-const template = parseTemplate(synthesized.toJSON(), { stackName: stack.stackName, directory: '' });
-const resolver = createResolver(template, { region: LOCAL_REGION, accountId: LOCAL_ACCOUNT_ID });
-const alarms = resourcesOf(template, 'AWS::CloudWatch::Alarm').map(({ logicalId, properties }) =>
-  recordOf(resolver.resolve(properties, logicalId)),
-);
+const built = aStack({ context: { history: true } });
+const { stack } = built;
+const alarms = resolvedAlarms(built);
 const [MINUTE, HALF_HOUR] = [seconds(60), seconds(1800)];
+/** The queues, by a part of their names. */
+const QUEUES = {
+  History: HISTORY_QUEUE,
+  DeadLetters: DEAD_LETTERS,
+  outbox: 'https://sqs.test/1/outbox',
+  events: EVENTS,
+};
 const written = collectWrittenLines();
 
 /** Samples a receiver's queues and log lines while its clock advances. */
@@ -30,7 +30,7 @@ function watch({ clock, queues }: Pick<Receiver, 'clock' | 'queues'>) {
   const sample = () => ({
     atMs: clock.now(),
     lines: written.splice(0).map((line) => JSON.parse(line)),
-    messages: new Map([EVENTS, DEAD_LETTERS, HISTORY_QUEUE].map((url) => [url, queues.messages(url)])),
+    messages: new Map(Object.values(QUEUES).map((url) => [url, queues.messages(url)])),
   });
   const samples: ReturnType<typeof sample>[] = [];
 
@@ -38,7 +38,7 @@ function watch({ clock, queues }: Pick<Receiver, 'clock' | 'queues'>) {
     samples.flatMap(({ atMs, lines, messages }, n) => {
       const { QueueName: name } = metric.dimensions;
       if (name === undefined) return valuesIn(lines, metric).map(({ value }) => ({ atMs, value }));
-      const url = /History/.test(name) ? HISTORY_QUEUE : /DeadLetters/.test(name) ? DEAD_LETTERS : EVENTS;
+      const [, url = EVENTS] = Object.entries(QUEUES).find(([part]) => name.includes(part)) ?? [];
       const [before = [], now = []] = [samples[n - 1]?.messages.get(url), messages.get(url)];
       if (metric.name === 'NumberOfMessagesDeleted')
         return [{ atMs, value: before.filter(({ id }) => !now.some((each) => each.id === id)).length }];
@@ -59,7 +59,7 @@ function watch({ clock, queues }: Pick<Receiver, 'clock' | 'queues'>) {
       }
     },
     fires(name: string): boolean {
-      const alarm = alarms.find((each) => each['AlarmName'] === `${stack.stackName}-${name}`);
+      const alarm = alarms.get(name);
       if (alarm === undefined) throw new Error(`there is no alarm ${name}`);
       return firesAt(alarm, valuesOf, clock.now());
     },
@@ -106,6 +106,22 @@ describe('EventsQueueRetention', () => {
     });
 
     expect(fires('EventsQueueRetention')).toBe(false);
+  });
+});
+
+describe('OutboxQueueRetention', () => {
+  it('fires when a message has not been read for a week, and clears once it is', async () => {
+    const { queues, clock } = await aHistory({ isOff: true });
+    const { pass, fires } = watch({ queues, clock });
+    queues.put(QUEUES.outbox, '{}');
+
+    await pass(days(7) - hours(1), HALF_HOUR);
+    expect(fires('OutboxQueueRetention')).toBe(false);
+    await pass(hours(1), HALF_HOUR);
+    expect(fires('OutboxQueueRetention')).toBe(true);
+    queues.receive(QUEUES.outbox, hours(1));
+    await pass(HALF_HOUR, HALF_HOUR);
+    expect(fires('OutboxQueueRetention')).toBe(false);
   });
 });
 

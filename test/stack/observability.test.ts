@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { Aspects } from 'aws-cdk-lib';
 import type { Template } from 'aws-cdk-lib/assertions';
+import { Alarm as CdkAlarm } from 'aws-cdk-lib/aws-cloudwatch';
 import { describe, expect, it } from 'vitest';
 import { METRICS, SOURCE_DIMENSION } from '../../lambda/contract.ts';
 import { aPreset, aStack, DELIVERING, EVERYTHING, RECONCILING, someSources } from './a-stack.ts';
@@ -83,6 +85,10 @@ describe('the dashboard', () => {
       METRICS.reconcileProblems,
       METRICS.databaseUnavailable,
       METRICS.historyOverdueMs,
+      // The table of rejected deliveries has more detail than these.
+      METRICS.signedButRejected,
+      METRICS.wrongTenantSignature,
+      METRICS.rejectedProbes,
     ];
 
     expect(new Set(shown)).toEqual(new Set(Object.values(METRICS)));
@@ -168,6 +174,16 @@ describe('the dashboard', () => {
       METRICS.failed,
       METRICS.parked,
     ]);
+  });
+
+  it("counts rejected deliveries other than doctor's probes, from the log of receive", () => {
+    expect(widgets.find(({ properties }) => properties.title.includes('tenant and reason'))?.properties.query).toBe(
+      [
+        `SOURCE 'TOKEN' | filter message = "delivery rejected" and not ispresent(RejectedProbes)`,
+        'stats count(*) as deliveries by source, tenant, tenantName, outcome, reason',
+        'sort deliveries desc',
+      ].join('\n| '),
+    );
   });
 
   it('ends with the latest duplicates, queried from the logs of receive and work', () => {
@@ -294,11 +310,37 @@ describe('an alarm that fires', () => {
   });
 });
 
+describe('the notice that the alarms notify nobody', () => {
+  /** The levels of its annotations. */
+  function levelsWith(context: object, change: (built: ReturnType<typeof aStack>) => void = () => {}) {
+    const built = aStack({ sources: someSources({ shop: aPreset() }), context: { stage: 'prod', ...context } });
+    change(built);
+    const { messages } = built.app.synth({ force: true }).getStackArtifact(built.stack.artifactId);
+    return messages.filter(({ entry }) => String(entry.data).includes('notify nobody')).map(({ level }) => level);
+  }
+
+  it('is an info message on a retained stack, which passes --strict', () => {
+    expect(levelsWith({})).toEqual(['info']);
+  });
+
+  it('is omitted with alarmEmail, and on a disposable stack', () => {
+    expect([levelsWith({ alarmEmail: 'on-call@example.com' }), levelsWith({ stage: 'dev' })]).toEqual([[], []]);
+  });
+
+  it("is omitted if the app's aspect adds an action", () => {
+    const action = { bind: () => ({ alarmActionArn: 'arn:aws:sns:eu-west-1:111122223333:pager' }) };
+    const visit = (node: unknown) => void (node instanceof CdkAlarm && node.addAlarmAction(action));
+
+    expect(levelsWith({}, ({ stack }) => Aspects.of(stack).add({ visit }))).toEqual([]);
+  });
+});
+
 describe('every alarm', () => {
   it('is in the expected list', () => {
     expect([...alarms.keys()]).toEqual([
       'NotAcknowledged',
       'ManyRefused',
+      'SignedButRejected',
       'Parked',
       'EventsDlq',
       'Failed',
@@ -361,7 +403,7 @@ describe('the runbook', () => {
     ...DELIVERING,
     ...RECONCILING,
     sqlConsumer: true,
-    context: { ...DELIVERING.context, history: true },
+    context: { ...DELIVERING.context, history: true, alarmOnWarnings: true },
   }).template;
   const all = Object.values({
     ...resourcesOfType(template, 'AWS::CloudWatch::Alarm'),

@@ -1,7 +1,12 @@
 /** Evaluates a template's alarm as CloudWatch does, including metric math and several periods. */
+import type { Stack } from 'aws-cdk-lib';
+import type { Template } from 'aws-cdk-lib/assertions';
 import type { Metric, MetricValue } from '../../packages/local/monitoring/metric.ts';
 import { statisticOf } from '../../packages/local/monitoring/statistic.ts';
-import { listOf, recordOf } from '../../packages/local/template/template.ts';
+import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
+import { createResolver } from '../../packages/local/template/resolver.ts';
+import { resourcesOf } from '../../packages/local/template/resource-types.ts';
+import { listOf, parseTemplate, recordOf } from '../../packages/local/template/template.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
 
@@ -11,6 +16,18 @@ const FUNCTIONS = {
   FILL: (value: number, filler: number): number => (Number.isNaN(value) ? filler : value),
   IF: (condition: boolean, then: number, otherwise: number): number => (condition ? then : otherwise),
 };
+
+/** A stack's alarms with their references resolved, by their names without that of the stack. */
+export function resolvedAlarms(built: { readonly stack: Stack; readonly template: Template }): Map<string, Properties> {
+  const { stackName } = built.stack;
+  const template = parseTemplate(built.template.toJSON(), { stackName, directory: '' });
+  const resolver = createResolver(template, { region: LOCAL_REGION, accountId: LOCAL_ACCOUNT_ID });
+  return new Map(
+    resourcesOf(template, 'AWS::CloudWatch::Alarm')
+      .map(({ logicalId, properties }) => recordOf(resolver.resolve(properties, logicalId)))
+      .map((alarm) => [String(alarm['AlarmName']).slice(`${stackName}-`.length), alarm]),
+  );
+}
 
 /** Whether an alarm that does not fire on missing data fires at `nowMs`. Its references must be resolved. */
 export function firesAt(

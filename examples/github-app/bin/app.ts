@@ -26,5 +26,6 @@ new Oncehook(stack, 'Oncehook', {
   secrets: { githubApp: Secret.fromSecretNameV2(stack, 'Credentials', `github-app/${stage}/credentials`) },
   environment: { STAGE: stage, SENTRY_DSN: stack.node.tryGetContext('sentryDsn') ?? '' },
   alarmEmail,
+  alarmOnWarnings: stage === 'live',
   history: { effects: true },
 });

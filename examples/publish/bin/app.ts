@@ -35,5 +35,6 @@ new Oncehook(stack, 'Oncehook', {
   targets: { billing, invoices: addQueue('Invoices') },
   environment: { STAGE: stage },
   alarmEmail,
+  alarmOnWarnings: stage === 'live',
   history: true,
 });

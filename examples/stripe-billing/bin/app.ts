@@ -29,5 +29,6 @@ new Oncehook(stack, 'Oncehook', {
   secrets: { stripeKey: Secret.fromSecretNameV2(stack, 'StripeKey', `stripe-billing/${stage}/key`) },
   environment: { STAGE: stage },
   alarmEmail,
+  alarmOnWarnings: stage === 'live',
   history: { effects: true },
 });

@@ -24,5 +24,6 @@ new Oncehook(stack, 'Oncehook', {
   consumeConcurrency: 5,
   environment: { STAGE: stage },
   alarmEmail,
+  alarmOnWarnings: stage === 'live',
   history: { effects: true },
 });

@@ -3,9 +3,17 @@
  * embedded format. Only names, counts and durations are logged, and never a body, header or secret.
  */
 
-import { DOCTOR_HEADER, LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } from '../../contract.ts';
+import {
+  DOCTOR_HEADER,
+  LOG_FIELDS,
+  METRICS,
+  type MetricName,
+  OUTCOME_MESSAGE,
+  REJECTION_MESSAGE,
+} from '../../contract.ts';
 import { assertNever } from '../../core/assert-never.ts';
 import { cutText } from '../../core/encoding/cut-text.ts';
+import type { InboundRequest } from '../../core/event.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
 import { isTenantName, splitTenant } from '../../core/inbox/tenant-keys.ts';
 import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause, type Rejection } from '../../core/outcome.ts';
@@ -77,7 +85,7 @@ export function createTelemetry(
       log.write(level, OUTCOME_MESSAGE, fields, { source: event.source, values });
     },
     eventDelayed: (queuedFor) => log.measure([queuedAge(queuedFor)]),
-    deliveryRejected(request, rejection, isSource) {
+    deliveryRejected(request, rejection, isSource, isVerified = false) {
       // An unknown source name is untrusted input, so it is never used as a dimension or log field.
       const source = isSource ? request.source : undefined;
       const { tenantName } = request;
@@ -87,11 +95,8 @@ export function createTelemetry(
         [LOG_FIELDS.tenantName]: isSource && isTenantName(tenantName ?? '') ? tenantName : undefined,
         ...('reason' in rejection ? { [LOG_FIELDS.reason]: rejection.reason } : {}),
       };
-      const values = [counted(METRICS.rejected)];
-      // A tenant's wrong secret is that tenant's problem, and does not show that the source is misconfigured.
-      if (isWrongSignature(rejection) && request.headers[DOCTOR_HEADER] === undefined && tenantName === undefined)
-        values.push(counted(METRICS.wrongSignature));
-      log.write('WARN', 'delivery rejected', fields, { source, values });
+      const values = [METRICS.rejected, ...causeOf(request, rejection, isVerified)].map((name) => counted(name));
+      log.write('WARN', REJECTION_MESSAGE, fields, { source, values });
     },
     attemptMeasured({ fromLapsed, handler, commit, conflicts }) {
       measures = [
@@ -121,8 +126,21 @@ const queuedAge = (age: number): MetricValue => counted(METRICS.queuedAgeMs, Mat
  */
 const WRONG_SECRET_REASONS = ['signature_mismatch', 'unexpected_topic', 'key_not_found'];
 
-const isWrongSignature = (rejection: Rejection): boolean =>
-  rejection.kind === 'unauthenticated' && WRONG_SECRET_REASONS.includes(rejection.reason);
+/**
+ * The metric that a rejection increments in addition to `Rejected`, if any. Anyone can send the header of `doctor`, but
+ * that only keeps the sender's own request out of the other metrics.
+ */
+function causeOf(request: InboundRequest, rejection: Rejection, isVerified: boolean): readonly MetricName[] {
+  if (request.headers[DOCTOR_HEADER] !== undefined) return [METRICS.rejectedProbes];
+  const isUnauthenticated = rejection.kind === 'unauthenticated';
+  if (request.tenantName !== undefined) {
+    // A tenant chooses its secret and can sign anything, so its rejections stay out of the metrics that have alarms.
+    const isKnown = splitTenant(request.source).tenant !== undefined;
+    return isKnown && isUnauthenticated ? [METRICS.wrongTenantSignature] : [];
+  }
+  if (isVerified) return [METRICS.signedButRejected];
+  return isUnauthenticated && WRONG_SECRET_REASONS.includes(rejection.reason) ? [METRICS.wrongSignature] : [];
+}
 
 function reasonOf(outcome: EventOutcome): string | undefined {
   if (outcome.kind === 'duplicate') return outcome.isLeftover === true ? 'finished-by-operator' : undefined;

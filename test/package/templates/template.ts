@@ -61,6 +61,7 @@ export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }
     const template = read(`../live/${stack}-live.template.json`);
     expect(template).toContain('"Endpoint": "on-call@example.com"');
     expect(template).toContain('"STAGE": "live"');
+    expect(template).toContain('"MetricName": "EventWarnings"');
     for (const [id, { Type, Properties }] of Object.entries<Resource>(JSON.parse(template).Resources)) {
       if (Type !== 'AWS::DynamoDB::GlobalTable' || id.startsWith('Oncehook')) continue;
       expect(Properties['Replicas'], id).toMatchObject([

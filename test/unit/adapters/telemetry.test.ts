@@ -158,7 +158,7 @@ describe('the log line of an event', () => {
   });
 
   it('omits the source name that the request URL gave if no such source exists', () => {
-    const request = { source: 'a-strangers-text' } as InboundRequest;
+    const request = { headers: {}, source: 'a-strangers-text' } as InboundRequest;
     createTelemetry('Oncehook/test').deliveryRejected(request, { kind: 'unknown-source' }, false);
 
     expect(written.join()).not.toContain('a-strangers-text');

@@ -10,6 +10,7 @@ describe("the log line of a request to a tenant's URL", () => {
     const { receiver, shops } = await makeTenantReceiver({}, { telemetry: createTelemetry('Oncehook/test') });
     shops.set('rotating', { id: 't3', secrets: ['the-next-secret', 'the-previous-secret'] });
     shops.set('broken', { id: 'the-secret-by-mistake!', secrets: ['t4'] });
+    shops.set('blank', { id: 't5', secrets: [] });
     await receiver.sendSigned(path, { body: '{"id":"e1","type":"note"}', secret });
     const { _aws, timestamp: _at, level: _level, message: _message, ...fields } = JSON.parse(written.join(''));
     return fields;
@@ -17,10 +18,14 @@ describe("the log line of a request to a tenant's URL", () => {
 
   const rejected = { outcome: 'unauthenticated', source: 'shop', Rejected: 1 };
 
-  it('names the tenant of a wrong signature, which does not count as WrongSignature', async () => {
-    const fields = { reason: 'signature_mismatch', tenant: 't1', tenantName: 'ACME' };
+  it('names the tenant of a wrong signature, which counts as WrongTenantSignature instead of WrongSignature', async () => {
+    const fields = { reason: 'signature_mismatch', tenant: 't1', tenantName: 'ACME', WrongTenantSignature: 1 };
 
     expect(await lineFor('shop/ACME', 'wrong')).toEqual({ ...rejected, ...fields });
+  });
+
+  it('counts a known tenant without a secret as WrongTenantSignature', async () => {
+    expect(await lineFor('shop/blank', 'any')).toMatchObject({ reason: 'no_usable_secret', WrongTenantSignature: 1 });
   });
 
   it('has an unknown name in a field of its own, so that it cannot pass for a tenant', async () => {

@@ -19,5 +19,6 @@ new Oncehook(stack, 'Oncehook', {
   secrets: { app: Secret.fromSecretNameV2(stack, 'AppSecret', `webhooks/${stage}/app`) },
   environment: { STAGE: stage },
   alarmEmail,
+  alarmOnWarnings: stage === 'live',
   history: true,
 });

@@ -24,5 +24,6 @@ new Oncehook(stack, 'Oncehook', {
   tables: { accounts },
   environment: { STAGE: stage },
   alarmEmail,
+  alarmOnWarnings: stage === 'live',
   history: { effects: true },
 });

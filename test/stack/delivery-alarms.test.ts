@@ -1,0 +1,91 @@
+/** Sends deliveries to the receive function, and evaluates the synthesized alarms on the metrics in its log. */
+import { describe, expect, it } from 'vitest';
+import { createTelemetry } from '../../lambda/adapters/telemetry/telemetry.ts';
+import { DOCTOR_HEADER } from '../../lambda/contract.ts';
+import { defineSources, hmac, postmark, slack, stripe } from '../../lambda/oncehook.ts';
+import { firesAt, resolvedAlarms } from '../support/alarm-over-time.ts';
+import { createReceiver, type Receiver } from '../support/receiver.ts';
+import { valuesIn } from '../support/shown-metrics.ts';
+import { collectWrittenLines } from '../support/written-lines.ts';
+import { SHOP } from '../unit/receive/a-receiver.ts';
+import { aStack } from './a-stack.ts';
+
+const on = { paid: async () => {} };
+const SECRET = 'whsec_0123456789abcdef';
+const shops = { provider: hmac(SHOP), findTenant: (id: string) => ({ id, secrets: SECRET }), on };
+const sources = defineSources({
+  stripe: { provider: stripe(), on },
+  slack: { provider: slack(), on },
+  postmark: { provider: postmark(), on },
+  shops,
+});
+const SECRETS = { stripe: [SECRET], slack: [SECRET], postmark: [SECRET] };
+const stripeEvent = (livemode: boolean) => ({ body: JSON.stringify({ id: 'evt_1', type: 'paid', livemode }) });
+const LIVE = stripeEvent(true);
+
+describe('the SignedButRejected alarm', () => {
+  const built = aStack();
+  const written = collectWrittenLines();
+
+  async function resultOf(send: (receiver: Receiver) => Promise<{ readonly statusCode: number }>) {
+    const telemetry = createTelemetry(`Oncehook/${built.stack.stackName}`);
+    const { statusCode } = await send(await createReceiver(sources, SECRETS, undefined, undefined, { telemetry }));
+    const lines = written.map((line) => JSON.parse(line));
+    const alarm = resolvedAlarms(built).get('SignedButRejected') ?? expect.fail('there is no alarm');
+    return { statusCode, fires: firesAt(alarm, (metric) => valuesIn(lines, metric), Date.now()) };
+  }
+
+  it.each<[string, number, Parameters<typeof resultOf>[0]]>([
+    ['a live event at a test source', 400, (to) => to.sendSigned('stripe', LIVE)],
+    ['a body that is not JSON', 400, (to) => to.sendSigned('stripe', { body: '<event/>' })],
+    [
+      'a body that cannot be decompressed',
+      400,
+      (to) => to.sendSigned('stripe', { ...stripeEvent(false), headers: { 'content-encoding': 'gzip' } }),
+    ],
+    ['a URL check without a challenge', 400, (to) => to.sendSigned('slack', { body: '{"type":"url_verification"}' })],
+  ])('fires at the first correctly signed delivery of %s', async (_what, statusCode, send) => {
+    expect(await resultOf(send)).toEqual({ statusCode, fires: true });
+  });
+
+  it.each<[string, number, Parameters<typeof resultOf>[0]]>([
+    ['an accepted event', 200, (to) => to.sendSigned('stripe', stripeEvent(false))],
+    ["doctor's probe", 400, (to) => to.sendSigned('stripe', { ...LIVE, headers: { [DOCTOR_HEADER]: '1' } })],
+    ['what a tenant signed', 400, (to) => to.sendSigned('shops/acme', { body: '<event/>', secret: SECRET })],
+    ['no signature', 401, (to) => to.send('stripe', LIVE)],
+    ['a wrong signature', 401, (to) => to.sendSigned('stripe', { ...LIVE, secret: 'whsec_fedcba9876543210' })],
+    ['a wrong token', 401, (to) => to.sendSigned('postmark', { body: '<event/>', secret: 'user:another' })],
+    ['an unsigned URL check', 401, (to) => to.send('slack', { body: '{"type":"url_verification"}' })],
+    ['an unsigned body that is too large', 413, (to) => to.send('stripe', { body: 'x'.repeat(1001) })],
+    ['an unknown encoding', 415, (to) => to.send('stripe', { ...LIVE, headers: { 'content-encoding': 'br' } })],
+    ['an unknown source', 404, (to) => to.send('nobody', LIVE)],
+  ])('stays quiet for %s', async (_what, statusCode, send) => {
+    expect(await resultOf(send)).toEqual({ statusCode, fires: false });
+  });
+
+  it('is omitted if every source has tenants, because it could never fire', () => {
+    expect([...resolvedAlarms(aStack({ sources: defineSources({ shops }) })).keys()]).not.toContain(
+      'SignedButRejected',
+    );
+  });
+});
+
+describe('the EventWarnings alarm', () => {
+  const written = collectWrittenLines();
+
+  it.each([
+    ['fires for an event with a warning', { statusCode: 500 }, true],
+    ['stays quiet for an event without one', undefined, false],
+  ])('%s', async (_what, result, fires) => {
+    const built = aStack({ context: { alarmOnWarnings: true } });
+    const telemetry = createTelemetry(`Oncehook/${built.stack.stackName}`);
+    const warning = defineSources({ stripe: { provider: stripe(), on: { paid: async () => result } } });
+    const receiver = await createReceiver(warning, SECRETS, undefined, undefined, { telemetry });
+
+    await receiver.sendSigned('stripe', stripeEvent(false));
+
+    const lines = written.map((line) => JSON.parse(line));
+    const alarm = resolvedAlarms(built).get('EventWarnings') ?? expect.fail('there is no alarm');
+    expect(firesAt(alarm, (metric) => valuesIn(lines, metric), Date.now())).toBe(fires);
+  });
+});
