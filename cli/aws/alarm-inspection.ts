@@ -2,7 +2,7 @@ import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
-import { explainError, withExplainedErrors } from './explain-error.ts';
+import { explainError, isAccessDenied, withExplainedErrors } from './explain-error.ts';
 import { alarmPrefix, ownAlarms } from './monitoring.ts';
 
 /** Reads a stack's alarms and counts the subscribers of their topics. Both methods throw a UserError on failure. */
@@ -41,10 +41,15 @@ export const createAlarmInspection = (target: Extract<DeploymentTarget, { kind: 
       );
       return Number(Attributes?.['SubscriptionsConfirmed'] ?? 0);
     } catch (error) {
-      const { message } = explainError(
+      const cause = explainError(
         { service: 'sns', action: 'GetTopicAttributes', resource: TopicArn, isLocal: false },
         error,
       );
+      // The usual advice, to attach the operator policy, would not help, because that policy covers no topic.
+      const { message: explained } = cause;
+      const message = isAccessDenied(cause)
+        ? 'it needs sns:GetTopicAttributes, which SelfTestPolicyArn grants for the topic of alarmEmail'
+        : explained;
       throw new UserError(`cannot count the subscribers of ${TopicArn}: ${message}`);
     }
   },

@@ -46,6 +46,8 @@ export async function openDeployment(target: DeploymentTarget) {
     isLocal,
     ...(accountId !== undefined && { accountId }),
     metricNamespace: resources.metricNamespace,
+    ...(discovered.dashboardUrl !== undefined && { dashboardUrl: discovered.dashboardUrl }),
+    outboxQueueName: resources.outboxUrl.slice(resources.outboxUrl.lastIndexOf('/') + 1),
     sourceNames,
     /** The names of the sources with `findTenant`. Unlike their definitions, they are always available. */
     sourcesWithTenants: discovered.sourcesWithTenants,
@@ -109,6 +111,11 @@ export async function openDeployment(target: DeploymentTarget) {
       );
     }),
     inspection,
+    /** `undefined` for the local emulator, which evaluates no alarms. */
+    async alarms() {
+      if (target.kind === 'local') return undefined;
+      return (await import('./alarm-inspection.ts')).createAlarmInspection(target);
+    },
     /** Describes the targets of `publish`. `undefined` if there are none. */
     async targets() {
       if (Object.keys(targets).length === 0) return undefined;

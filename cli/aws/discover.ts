@@ -13,6 +13,7 @@ interface Discovered {
   readonly accountId?: string | undefined;
   readonly createdAt: EpochMs | undefined;
   readonly updatedAt?: EpochMs | undefined;
+  readonly dashboardUrl?: string | undefined;
   /** The targets of `publish`. The emulator reports none, because it replaces them with stand-ins. */
   readonly targets: TargetsOutput;
   readSources(): Promise<Sources | undefined>;
@@ -59,6 +60,7 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
     accountId,
     createdAt,
     updatedAt,
+    dashboardUrl: outputs[`${receiver}DashboardUrl`],
     targets: JSON.parse(outputs[`${receiver}${TARGETS_OUTPUT}`] ?? '{}'),
     async readSources() {
       const metadata = await readMetadata();

@@ -7,8 +7,10 @@ import { type MetricName, SOURCE_DIMENSION } from '../../lambda/contract.ts';
 import { type DurationMs, days, type EpochMs, epochMs, hours } from '../../lambda/core/time.ts';
 import { withExplainedErrors } from './explain-error.ts';
 
-export interface MetricQuery {
-  readonly name: MetricName;
+type QueueMetricName = 'ApproximateNumberOfMessagesVisible' | 'NumberOfMessagesDeleted';
+
+export interface MetricQuery<Name = MetricName> {
+  readonly name: Name;
   readonly statistic: 'Sum' | 'Maximum';
 }
 
@@ -30,8 +32,8 @@ export interface DataPoint {
  * @param source Absent for the total over all sources.
  * @throws UserError if CloudWatch is unavailable.
  */
-export type SeriesReader<Point = DataPoint> = (
-  queries: readonly MetricQuery[],
+export type SeriesReader<Point = DataPoint, Name = MetricName> = (
+  queries: readonly MetricQuery<Name>[],
   source: string | undefined,
   period: MetricPeriod,
 ) => Promise<readonly (readonly Point[])[]>;
@@ -40,6 +42,8 @@ export interface Metrics {
   /** Reads values without their timestamps. */
   readonly read: SeriesReader<number>;
   readonly readSeries: SeriesReader;
+  /** Reads the metrics that SQS reports. It takes a queue's name instead of a source. */
+  readonly readQueue: SeriesReader<DataPoint, QueueMetricName>;
 }
 
 type Client = Pick<CloudWatchClient, 'send'>;
@@ -48,12 +52,18 @@ export function createCloudWatchMetrics(client: Client, namespace: string, isLoc
   const readSeries = createSeriesReader(client, namespace, isLocal);
   return {
     readSeries,
+    readQueue: createSeriesReader(client, 'AWS/SQS', isLocal, 'QueueName'),
     read: async (...query) => (await readSeries(...query)).map((points) => points.map(({ value }) => value)),
   };
 }
 
 export const createSeriesReader =
-  (client: Client, namespace: string, isLocal: boolean): SeriesReader =>
+  (
+    client: Client,
+    namespace: string,
+    isLocal: boolean,
+    dimension: string = SOURCE_DIMENSION,
+  ): SeriesReader<DataPoint, string> =>
   (queries, source, period) =>
     withExplainedErrors(
       { service: 'cloudwatch', action: 'GetMetricData', resource: `the metrics of ${namespace}`, isLocal },
@@ -63,7 +73,7 @@ export const createSeriesReader =
         do {
           const response = await client.send(
             new GetMetricDataCommand({
-              ...buildQuery(namespace, queries, source, period),
+              ...buildQuery(namespace, dimension, queries, source, period),
               ...(next === undefined ? {} : { NextToken: next }),
             }),
           );
@@ -79,7 +89,8 @@ export const createSeriesReader =
 /** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_GetMetricData.html */
 const buildQuery = (
   namespace: string,
-  queries: readonly MetricQuery[],
+  dimension: string,
+  queries: readonly MetricQuery<string>[],
   source: string | undefined,
   { from, to, stepSeconds }: MetricPeriod,
 ): GetMetricDataCommandInput => ({
@@ -92,7 +103,7 @@ const buildQuery = (
       Metric: {
         Namespace: namespace,
         MetricName: name,
-        Dimensions: source === undefined ? [] : [{ Name: SOURCE_DIMENSION, Value: source }],
+        Dimensions: source === undefined ? [] : [{ Name: dimension, Value: source }],
       },
       Period: stepSeconds,
       Stat: statistic,

@@ -11,11 +11,20 @@ import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../toolkit/d
 import { type Finding, runCheck, skip, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
 import { checkHistoryCleanup } from './history-cleanup-check.ts';
+import { checkAlarms } from './monitoring-checks.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
+import { checkRejections } from './rejection-check.ts';
 import { checkSignatures } from './signature-check.ts';
 import { checkTargets } from './target-check.ts';
-import { checkBodyMismatches, checkConcurrency, checkEventWarnings, checkHops } from './traffic-checks.ts';
+import {
+  checkBodyMismatches,
+  checkConcurrency,
+  checkEventWarnings,
+  checkHops,
+  checkIgnored,
+  checkOutboxReader,
+} from './traffic-checks.ts';
 import { checkWaiting } from './waiting-check.ts';
 
 export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context, 'loadSources'> {
@@ -53,11 +62,23 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   );
   yield await runCheck('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
+  yield await runCheck(
+    'reader of the outbox queue',
+    (check) => checkOutboxReader(check, deployment, clock.now()),
+    warn,
+  );
   yield await checkTargets(deployment);
+  yield await runCheck('alarms', (check) => checkAlarms(check, deployment), warn);
   const since = once(() => recentStart(deployment, clock.now()));
   yield await runCheck(
     'wrong signatures',
     (check) => unlessUnreported(deployment, checkSignatures(check, deployment, clock.now(), since)),
+    warn,
+  );
+  yield await runCheck('rejected deliveries', (check) => checkRejections(check, deployment, clock.now()), warn);
+  yield await runCheck(
+    'ignored events',
+    (check) => unlessUnreported(deployment, checkIgnored(check, deployment, clock.now())),
     warn,
   );
   yield await runCheck(

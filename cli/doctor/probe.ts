@@ -40,7 +40,7 @@ const NO_SOURCE = 'oncehook-doctor-probe';
 const NO_TYPE = 'oncehook.doctor';
 
 export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Promise<readonly Finding[]> {
-  const headers = { 'content-type': 'application/json' };
+  const headers = { 'content-type': 'application/json', [DOCTOR_HEADER]: '1' };
   const response = await post({ url: `${webhooksUrl}/${NO_SOURCE}`, headers, body: Buffer.from('{}') });
   if (response.kind === 'unreachable') throw new UserError(response.reason);
   const check = 'probe of an unknown source';
@@ -48,9 +48,7 @@ export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Prom
 }
 
 /** Sends an invalid and a valid signature. @throws UserError when there is no response. */
-export async function probeSource(given: ProbeDeps, source: Source, secret: string): Promise<readonly Finding[]> {
-  const post: Post = (request) => given.post({ ...request, headers: { ...request.headers, [DOCTOR_HEADER]: '1' } });
-  const deps = { ...given, post };
+export async function probeSource(deps: ProbeDeps, source: Source, secret: string): Promise<readonly Finding[]> {
   const check = `probe of ${source.name}`;
   let signable: SignableSource;
   try {
@@ -137,9 +135,10 @@ async function sendOnce(
 ): Promise<DeliveryResponse> {
   const responses: DeliveryResponse[] = [];
   const url = `${webhooksUrl}/${source.name}`;
+  const marked: Post = (request) => post({ ...request, headers: { ...request.headers, [DOCTOR_HEADER]: '1' } });
   const { unreachable } = await send(
     { url, source, secret, delivery, times: 1, concurrency: 1, retry: 0, tamper },
-    { post, clock, onResponse: (response) => responses.push(response) },
+    { post: marked, clock, onResponse: (response) => responses.push(response) },
   );
   const [response] = responses;
   if (response === undefined) throw new UserError(unreachable ?? 'No response.');

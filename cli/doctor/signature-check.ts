@@ -3,7 +3,7 @@ import { type EpochMs, epochMs, hours, toIso } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { DataPoint } from '../aws/metrics.ts';
 import { suggestInResult } from '../base/suggest.ts';
-import { type Finding, fail, ok, skip, warn } from './check.ts';
+import { type Finding, fail, ok, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod } from './recent-period.ts';
 
 /** How far back to look. A source with a few events a day may have had no delivery in the last 15 minutes. */
@@ -26,16 +26,14 @@ export async function checkSignatures(
   const metrics = await deployment.metrics();
   const period = metricPeriod(deployment, now - hours(LOOKBACK_HOURS), now);
   const findings: Finding[] = [];
-  const withTenants = deployment.sourcesWithTenants;
-  const others = deployment.sourceNames.filter((name) => !withTenants.includes(name));
+  const others = deployment.sourceNames.filter((name) => !deployment.sourcesWithTenants.includes(name));
   for (const source of others) {
     const [wrong = [], verified = []] = await metrics.readSeries(QUERIES, source, period);
     if (wrong.length > 0) findings.push(...judge(source, wrong, verified, await recentStart()));
   }
   if (findings.length === 0 && others.length > 0)
     findings.push(ok(check, `no source has reported one since its last verified event, in ${LOOKBACK_HOURS} hours`));
-  const detail = "not checked: the receive function's log has each tenant's rejected deliveries";
-  return [...findings, ...withTenants.map((source) => skip(`signatures of ${source}`, detail))];
+  return findings;
 }
 
 function judge(

@@ -1,8 +1,10 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
 import { LONGEST_HOP } from '../../lambda/core/queue/wait-state.ts';
-import { days, type EpochMs, plus } from '../../lambda/core/time.ts';
+import { type EpochMs, hours, plus, seconds } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
+import { plural } from '../base/printable.ts';
 import { suggestInResult } from '../base/suggest.ts';
+import { LOOKBACK_DAYS, listCounts, readRecentCounts } from '../toolkit/recent-counts.ts';
 import { type Finding, ok, warn } from './check.ts';
 
 /** One instance each of the dispatch and sweep functions. */
@@ -75,22 +77,56 @@ export async function checkHops(
   ];
 }
 
-/** The period to check. Seven days, so that running `doctor` weekly misses nothing. */
-const LOOKBACK_DAYS = 7;
+/** A reader that is not a Lambda function may run only once a day. */
+const READER_HOURS = 24;
+
+/**
+ * Finds messages that nothing reads. It uses the queue's metrics, because they also show a reader that has no event
+ * source mapping.
+ */
+export async function checkOutboxReader(
+  check: string,
+  deployment: Pick<Deployment, 'inspection' | 'metrics' | 'outboxQueueName'>,
+  now: EpochMs,
+): Promise<readonly Finding[]> {
+  const { 'outbox queue': mappings = [] } = await (await deployment.inspection()).mappings();
+  if (mappings.length > 0) return [];
+  const [depths = [], deleted = []] = await (await deployment.metrics()).readQueue(
+    [
+      { name: 'ApproximateNumberOfMessagesVisible', statistic: 'Maximum' },
+      { name: 'NumberOfMessagesDeleted', statistic: 'Sum' },
+    ],
+    deployment.outboxQueueName,
+    // The end is exclusive, and the emulator measures the queue when it is asked.
+    { from: plus(now, -hours(READER_HOURS)), to: plus(now, seconds(60)), stepSeconds: 300 },
+  );
+  const depth = depths.toSorted((one, other) => other.atMs - one.atMs)[0]?.value ?? 0;
+  if (depth === 0 || deleted.some(({ value }) => value > 0)) return [];
+  const advice =
+    "SQS deletes a message after 14 days. Export a consumer, set deliverTo, or read the construct's outboxQueue.";
+  return [warn(check, `none was found, and the queue has about ${plural(depth, 'message')}. ${advice}`)];
+}
 
 type Counted = Pick<Deployment, 'metrics' | 'sourceNames'>;
 
 /** The sources with a non-zero count, such as `stripe: 3, github: 1`. Empty if there are none. */
-async function countBySource(deployment: Counted, name: MetricName, now: EpochMs): Promise<string> {
-  const metrics = await deployment.metrics();
-  const period = { from: plus(now, -days(LOOKBACK_DAYS)), to: now, stepSeconds: 3600 };
-  const found: string[] = [];
-  for (const source of deployment.sourceNames) {
-    const [points = []] = await metrics.read([{ name, statistic: 'Sum' }], source, period);
-    const count = points.reduce((sum, each) => sum + each, 0);
-    if (count > 0) found.push(`${source}: ${count}`);
-  }
-  return found.join(', ');
+const countBySource = async (deployment: Counted, name: MetricName, now: EpochMs): Promise<string> =>
+  listCounts(await readRecentCounts(deployment, deployment.sourceNames, [name], now), (count) => count(name));
+
+/** One ignored event proves nothing, because a provider such as GitHub sends a ping to every new endpoint. */
+const MIN_IGNORED = 2;
+
+/** An ignored event is acknowledged, so neither the provider nor an alarm reports a misspelled type. */
+export async function checkIgnored(check: string, deployment: Counted, now: EpochMs): Promise<readonly Finding[]> {
+  const { ignored, received, processed } = METRICS;
+  const counts = await readRecentCounts(deployment, deployment.sourceNames, [ignored, received, processed], now);
+  // A backfill processes events without receiving them again.
+  const found = listCounts(counts, (count) =>
+    count(ignored) >= Math.max(MIN_IGNORED, count(received)) && count(processed) === 0 ? count(ignored) : 0,
+  );
+  if (found === '') return [ok(check, `no source with several events ignored them all, in ${LOOKBACK_DAYS} days`)];
+  const advice = "Compare the keys of the source's `on` with the types that the provider sends.";
+  return [warn(check, `a source ignored every event in the last ${LOOKBACK_DAYS} days (${found}). ${advice}`)];
 }
 
 /** A duplicate with a different body is either a changed retry or a second event that was dropped. */

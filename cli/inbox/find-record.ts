@@ -23,7 +23,7 @@ export async function findRecord(
   context: Context,
 ): Promise<InboxRecord> {
   const find = (source: string, eventId: string): Promise<InboxRecord> =>
-    findEvent(deployment, source, eventId, (why) => {
+    findEvent(deployment, source, eventId, context.clock.now(), (why) => {
       context.terminal.note(why);
       return agreeToScan(deployment, options, context);
     });

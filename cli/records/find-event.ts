@@ -2,7 +2,8 @@ import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -12,6 +13,7 @@ import { pastedIdAdvice } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
+import { rejectionHint } from '../toolkit/rejections.ts';
 import { listInbox } from './list-rows.ts';
 
 /**
@@ -32,9 +34,10 @@ export const isOwnSource = (name: string): boolean =>
  * @throws UserError if no row or several rows match, or if the source is unknown.
  */
 export async function findEvent(
-  deployment: Pick<Deployment, 'inbox' | 'sources' | 'sourceNames' | 'sourcesWithTenants'>,
+  deployment: Deployment,
   source: string,
   eventId: string,
+  now: EpochMs,
   agreeToScan: (why: string) => Promise<void>,
 ): Promise<InboxRecord> {
   const inbox = await deployment.inbox();
@@ -61,8 +64,9 @@ export async function findEvent(
     throw new UserError(
       `No name was found in ${source} without a tenant. ${advice ?? "For a tenant's name, add --tenant."}`,
     );
+  const rejected = isSearched ? await rejectionHint(deployment, splitTenant(source), now) : undefined;
   throw new UserError(
-    `Event not found in the inbox of ${source}. ${advice ?? 'It was not received, was ignored, is still queued or has expired. IDs are case-sensitive.'}`,
+    `Event not found in the inbox of ${source}. ${advice ?? 'It was not received, was ignored, is still queued or has expired. IDs are case-sensitive.'} ${rejected ?? ''}`.trimEnd(),
   );
 }
 

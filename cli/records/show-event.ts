@@ -11,6 +11,7 @@ import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
+import { rejectionHint } from '../toolkit/rejections.ts';
 import { type EventServices, requireHistory } from './event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
 import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
@@ -74,8 +75,12 @@ export async function requireEvent(services: EventServices, source: string, even
   if (!isComplete)
     throw notFound(`To scan the whole inbox for its full ID, run: ${suggest('inbox show', source, eventId)}`);
   if (events[0] !== undefined) return events[0];
+  const rejected = await rejectionHint(services.deployment, splitTenant(source), services.clock.now());
+  const list = suggest(`events list --source ${shellWord(source)}`);
   throw notFound(
-    `It was never received or has expired. Look for its exact ID with: ${suggest(`events list --source ${shellWord(source)}`)}`,
+    rejected === undefined
+      ? `It was never received or has expired. Look for its exact ID with: ${list}`
+      : `It was never accepted or has expired. Look for its exact ID with \`${list}\`. ${rejected}`,
   );
 }
 
@@ -107,10 +112,11 @@ export async function requireEventOfAnySource(
     events = await findAll(ids);
   }
   const [event, ...others] = events;
-  if (event === undefined)
-    throw notFound(
-      `It was never received${tenant === undefined ? '' : ' for this tenant,'} or has expired. IDs are case-sensitive.`,
-    );
+  if (event === undefined) {
+    const rejected = await rejectionHint(services.deployment, { tenant }, services.clock.now());
+    const never = `never ${rejected === undefined ? 'received' : 'accepted'}${tenant === undefined ? '' : ' for this tenant,'}`;
+    throw notFound(`It was ${never} or has expired. IDs are case-sensitive. ${rejected ?? ''}`.trimEnd());
+  }
   if (others.length === 0) return event;
   const names = events.map((each) => nameOf(summaryOf(each))).join(', ');
   throw new UserError(`Several events match: ${names}. Pass the source and the ID.`);

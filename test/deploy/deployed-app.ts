@@ -95,10 +95,10 @@ export function deployedApp(place: DeployTarget, folder: string, stack: string, 
           POLLING,
         )
         .toContain(`"status":"${status}"`),
-    /** Runs `oncehook doctor` and returns its failures and warnings. */
+    /** Runs `oncehook doctor` and returns its failures and warnings, except those about the alarms, which have no actions. */
     async findings(flags = ''): Promise<readonly string[]> {
       const { output } = await run(`npx oncehook doctor --stack ${stack} ${flags}`.trim());
-      return output.match(/^(fail|warn).*/gm) ?? [];
+      return output.match(/^(fail|warn(?! +alarm)).*/gm) ?? [];
     },
     async remove(): Promise<void> {
       if (!place.isEphemeral) await succeed('npx cdk destroy --force');

@@ -2,14 +2,13 @@
 
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
-import { createAlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
 import { hasTenants } from '../../base/known-source.ts';
 import { plural } from '../../base/printable.ts';
 import { type Finding, fail, ok, runCheck, warn } from '../check.ts';
 import { checkMappings } from '../checks.ts';
-import { checkMonitoring } from './monitoring-checks.ts';
+import { checkSweep } from '../monitoring-checks.ts';
 import { runScenarios } from './scenarios.ts';
 import { buildBody, type RunDeps } from './synthetic-run.ts';
 
@@ -47,8 +46,8 @@ export async function* selfTest(deps: Deps, target: DeploymentTarget): AsyncIter
     yield* runScenarios({ ...deps, access });
   }
   if (interruption.aborted) yield [fail('self-test', 'interrupted')];
-  // The emulator evaluates no alarms.
-  else if (target.kind === 'stack') yield await checkMonitoring(deployment, createAlarmInspection(target), clock.now());
+  else if (target.kind === 'stack')
+    yield await runCheck('metrics and schedule', (check) => checkSweep(check, deployment, clock.now()), warn);
 }
 
 async function checkFunction(

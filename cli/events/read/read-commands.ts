@@ -27,6 +27,7 @@ import { payloadOf, readResponseBodies, requireStored } from '../../records/show
 import { newestFirst } from '../../records/shown-time.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../../toolkit/options.ts';
+import { rejectionHint } from '../../toolkit/rejections.ts';
 import { writeBody } from '../../toolkit/write-body.ts';
 import { openHistory } from '../shared/command-parts.ts';
 import { type FilterOptions, filterOf } from '../shared/filter-options.ts';
@@ -63,6 +64,11 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   if (listed === 0) await explainNoMatch(terminal);
   const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
   terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
+  // A rejected delivery has no status, so it cannot explain the result of a search for one.
+  if (listed === 0 && (filter.status ?? filter.messageStatus) === undefined) {
+    const rejected = await rejectionHint(services.deployment, given, services.clock.now());
+    if (rejected !== undefined) terminal.note(rejected);
+  }
   if (filter.status === 'failed' && listed === 0) await noteFailingMessages(services, given, terminal);
   if (filter.status === 'parked') await noteOtherQueues(services, 'events', terminal);
   return EXIT.done;

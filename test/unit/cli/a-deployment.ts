@@ -61,6 +61,7 @@ export async function anOperatorOfADeployment({
     webhooksUrl: 'https://api.example.test/webhooks',
     isLocal: false,
     metricNamespace: 'Oncehook/Oncehook-test',
+    outboxQueueName: 'outbox',
     sourceNames: ['stripe', 'github', 'bazaar'],
     sourcesWithTenants: [],
     createdAt: undefined,
@@ -78,9 +79,11 @@ export async function anOperatorOfADeployment({
         asked.push({ source, period });
         return queries.map(({ name }) => points.get(name) ?? []);
       },
+      readQueue: async (queries, queue) => queries.map(({ name }) => series.get(`${queue} ${name}`) ?? []),
       readSeries: async (queries, source) => queries.map(({ name }) => series.get(`${source} ${name}`) ?? []),
     }),
     inspection: async () => inspection,
+    alarms: async () => undefined,
     targets: async () => undefined,
     release: async () => (await inspection.workEnvironment())?.['ONCEHOOK_RELEASE'],
     worker: async () =>

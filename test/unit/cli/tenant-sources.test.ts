@@ -42,7 +42,7 @@ describe('doctor', () => {
     expect(code).toBe(0);
     expect(about('shop', printed)).toEqual([
       expect.stringMatching(/^skip {2}secret of shop: not checked/),
-      expect.stringMatching(/^skip {2}signatures of shop: not checked/),
+      expect.stringMatching(/^ok {4}signatures of shop: no known tenant/),
       expect.stringMatching(/^skip {2}probe of shop: not checked.* --tenant/),
     ]);
     expect(about('stripe', printed)).toEqual(Array(3).fill(expect.stringMatching(/^ok/)));
@@ -61,7 +61,7 @@ describe('doctor', () => {
 
     const { printed } = await run('doctor --probe shop --probe-type invoice.paid');
 
-    expect(about('shop', printed)).toEqual(Array(4).fill(expect.stringMatching(/^skip/)));
+    expect(about('shop', printed).map((line) => line.split(' ')[0])).toEqual(['skip', 'ok', 'skip', 'skip']);
   });
 });
 

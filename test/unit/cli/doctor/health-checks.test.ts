@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { checkMonitoring } from '../../../../cli/doctor/deep/monitoring-checks.ts';
+import { checkSweep } from '../../../../cli/doctor/monitoring-checks.ts';
 import { days } from '../../../../lambda/core/time.ts';
+import { UserError } from '../../../../lambda/core/user-error.ts';
 import { aHistory, noise } from '../../history/a-history.ts';
 import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
 
@@ -81,40 +82,56 @@ it.each(['--no-probes', '--probe shop --probe-type paid'])('doctor rejects --dee
   });
 });
 
-const HEALTHY = {
-  points: [0],
-  isFiring: false,
-  actions: ['arn:aws:sns:eu-west-1:111122223333:alarms'],
-  subscribers: 1,
-};
+const HEALTHY = { isFiring: false, actions: ['arn:aws:sns:eu-west-1:111122223333:alarms'], subscribers: async () => 1 };
+const denied = () => Promise.reject(new UserError('cannot count the subscribers'));
 
-it.each([
-  [{}, []],
-  [{ points: [] }, ['no metric from the sweep']],
-  [{ isFiring: true }, ['firing: Parked']],
-  [{ actions: [] }, ['notify nobody']],
-  [{ subscribers: 0 }, ['no confirmed subscriber']],
-])('the monitoring check reports the expected warnings for %j', async (change, warnings) => {
-  const { points, subscribers, ...alarm } = { ...HEALTHY, ...change };
+it.each<[string, Partial<typeof HEALTHY>, readonly string[]]>([
+  ['nothing for alarms with a confirmed subscriber', {}, []],
+  ['a firing alarm', { isFiring: true }, ['warn  alarms: firing: Parked']],
+  ['an alarm without an action', { actions: [] }, ['warn  alarm notifications: 1 alarm would notify nobody']],
+  ['an unconfirmed subscription', { subscribers: async () => 0 }, ['has no confirmed subscriber']],
+  ['a topic that it may not read as not checked', { subscribers: denied }, ['skip  alarm notifications']],
+])('doctor reports %s, and exits with 0', async (_what, change, lines) => {
+  const { subscribers, ...alarm } = { ...HEALTHY, ...change };
   const scene = await anOperatorOfADeployment();
-  scene.points.set('OutboxOldestMs', points);
-  const inspection = {
+  scene.deployment.alarms = async () => ({
     alarms: async () => [{ name: 'Parked', ...alarm }],
-    confirmedSubscribers: async () => subscribers,
-  };
+    confirmedSubscribers: subscribers,
+  });
+  const operator = scene.operate();
 
-  const findings = await checkMonitoring(scene.deployment, inspection, scene.clock.now());
-
-  expect(findings.filter(({ verdict }) => verdict !== 'ok')).toMatchObject(
-    warnings.map((text) => ({ detail: expect.stringContaining(text) })),
+  expect(await operator.run('doctor', '--no-probes')).toBe(0);
+  expect(operator.printed.filter((line) => !line.startsWith('ok'))).toEqual(
+    lines.map((text) => expect.stringContaining(text)),
   );
 });
 
-it("doctor skips the check of the sweep's metric on a stack that was just created", async () => {
-  const { deployment, clock } = await anOperatorOfADeployment();
-  const inspection = { alarms: async () => [], confirmedSubscribers: async () => 0 };
+it.each([
+  ['passes if its metric arrives', [0], false, 'ok'],
+  ['warns if its metric is missing', [], false, 'warn'],
+  ['is skipped on a stack that was just created', [], true, 'skip'],
+])('the check of the sweep %s', async (_what, values, isNew, verdict) => {
+  const { deployment, clock, points } = await anOperatorOfADeployment();
+  points.set('OutboxOldestMs', values);
+  const createdAt = isNew ? clock.now() : undefined;
 
-  const [sweep] = await checkMonitoring({ ...deployment, createdAt: clock.now() }, inspection, clock.now());
+  expect(await checkSweep('sweep', { ...deployment, createdAt }, clock.now())).toMatchObject([{ verdict }]);
+});
 
-  expect(sweep).toMatchObject({ check: 'metrics and schedule', verdict: 'skip' });
+it.each([
+  ['warns about messages that nothing reads', { depths: [1, 3] }, [expect.stringMatching(/^warn .*about 3 messages/)]],
+  ['accepts a queue that has been emptied', { depths: [3, 0] }, []],
+  ['accepts a reader that is not a Lambda function', { depths: [3], deleted: [5, 0] }, []],
+  ['accepts an event source mapping', { depths: [3], mappings: [ENABLED] }, []],
+])("doctor's check of the outbox queue %s", async (_what, given, lines) => {
+  const { depths, deleted, mappings } = { deleted: [0], mappings: [], ...given };
+  const scene = await anOperatorOfADeployment();
+  const series = (values: readonly number[]) => values.map((value, atMs) => ({ atMs, value }));
+  scene.series.set('outbox ApproximateNumberOfMessagesVisible', series(depths));
+  scene.series.set('outbox NumberOfMessagesDeleted', series(deleted));
+  scene.inspection.mappings = async () => ({ 'outbox queue': mappings });
+  const operator = scene.operate();
+
+  expect(await operator.run('doctor', '--no-probes')).toBe(0);
+  expect(operator.printed.filter((line) => line.includes('reader of the outbox queue'))).toEqual(lines);
 });

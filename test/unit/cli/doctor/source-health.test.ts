@@ -239,6 +239,7 @@ it('doctor skips the checks whose metrics an earlier release does not report', a
 
   expect(operator.printed.filter((line) => line.startsWith('skip')).map((line) => line.split(':')[0])).toEqual([
     'skip  wrong signatures',
+    'skip  ignored events',
     'skip  event warnings',
   ]);
 });

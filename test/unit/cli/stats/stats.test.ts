@@ -21,6 +21,7 @@ function anOperatorWith(points: Record<string, Record<string, number[]>>) {
   const metrics: Metrics = {
     read: async (queries, source = 'total') => queries.map(({ name }) => points[source]?.[name] ?? []),
     readSeries: async () => [],
+    readQueue: async () => [],
   };
   const { openDeployment } = scene.operate().context;
   return scene.operate({

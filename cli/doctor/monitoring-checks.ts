@@ -1,28 +1,14 @@
-import { METRICS } from '../../../lambda/contract.ts';
-import { type EpochMs, plus, seconds } from '../../../lambda/core/time.ts';
-import type { AlarmInspection } from '../../aws/alarm-inspection.ts';
-import type { Deployment } from '../../aws/deployment.ts';
-import { plural } from '../../base/printable.ts';
-import { type Finding, ok, runCheck, skip, warn } from '../check.ts';
-
-/** Checks that a failure would notify someone. Problems are only warnings, because events are processed regardless. */
-export async function checkMonitoring(
-  deployment: Pick<Deployment, 'metrics' | 'createdAt'>,
-  inspection: AlarmInspection,
-  now: EpochMs,
-): Promise<readonly Finding[]> {
-  const findings = await Promise.all([
-    runCheck('metrics and schedule', (check) => checkSweep(check, deployment, now), warn),
-    runCheck('alarms', (check) => checkAlarms(check, inspection), warn),
-  ]);
-  return findings.flat();
-}
+import { METRICS } from '../../lambda/contract.ts';
+import { type EpochMs, plus, seconds } from '../../lambda/core/time.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import { plural } from '../base/printable.ts';
+import { type Finding, ok, runCheck, skip, warn } from './check.ts';
 
 /**
  * Looks for a metric that every sweep reports. One data point shows that both the sweep's schedule and the metrics
  * work.
  */
-async function checkSweep(
+export async function checkSweep(
   check: string,
   deployment: Pick<Deployment, 'metrics' | 'createdAt'>,
   now: EpochMs,
@@ -38,24 +24,28 @@ async function checkSweep(
   return [warn(check, "no metric from the sweep in 10 minutes. Check the sweep's schedule and log.")];
 }
 
-async function checkAlarms(check: string, inspection: AlarmInspection): Promise<readonly Finding[]> {
+/** Checks that a failure would notify someone. Problems are only warnings, because events are processed regardless. */
+export async function checkAlarms(check: string, deployment: Pick<Deployment, 'alarms'>): Promise<readonly Finding[]> {
+  const inspection = await deployment.alarms();
+  if (inspection === undefined) return [];
   const alarms = await inspection.alarms();
   if (alarms.length === 0) return [warn(check, 'none found. Redeploy the stack.')];
   const firing = alarms.filter(({ isFiring }) => isFiring).map(({ name }) => name);
   const notifications = await runCheck(
     'alarm notifications',
     async (name) => {
-      const actions = new Set(alarms.flatMap((alarm) => alarm.actions));
-      for (const arn of actions) {
+      const silent = alarms.filter((alarm) => alarm.actions.length === 0).length;
+      if (silent > 0)
+        return [warn(name, `${plural(silent, 'alarm')} would notify nobody. Set alarmEmail, or add your own actions.`)];
+      for (const arn of new Set(alarms.flatMap((alarm) => alarm.actions))) {
         if (arn.split(':')[2] === 'sns' && (await inspection.confirmedSubscribers(arn)) === 0) {
           return [warn(name, `${arn} has no confirmed subscriber. Follow the link in the confirmation email.`)];
         }
       }
-      const silent = alarms.filter((alarm) => alarm.actions.length === 0).length;
-      if (silent === 0) return [ok(name, 'every alarm has a confirmed subscriber or another action')];
-      return [warn(name, `${plural(silent, 'alarm')} would notify nobody. Set alarmEmail, or add your own actions.`)];
+      return [ok(name, 'every alarm has a confirmed subscriber or another action')];
     },
-    warn,
+    // The operator policy alone may not read a topic, and has no room for that within IAM's size limit.
+    (name, detail) => skip(name, `every alarm has an action, but doctor ${detail}`),
   );
   return [
     firing.length === 0 ? ok(check, 'none firing') : warn(check, `firing: ${firing.join(', ')}`),
