@@ -1,0 +1,26 @@
+/** Runs the samples of the handlers guide that move money. */
+import { compileFunction } from 'node:vm';
+import { transformSync } from 'esbuild';
+import { expect, it } from 'vitest';
+import * as oncehook from '../../../lambda/oncehook.ts';
+import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
+import { blocksOf } from './pages.ts';
+
+it('the withdrawal sample debits twins once, declines an overdraft, and parks a withdrawal without an ID', async () => {
+  const sample = blocksOf('docs/guides/handlers.md').find(({ code }) => code.includes('const withdraw'));
+  const { code } = transformSync(sample?.code ?? '', { loader: 'ts', format: 'cjs' });
+  const module: { exports: Record<string, oncehook.Handler> } = { exports: {} };
+  compileFunction(code, ['module', 'require'])(module, () => oncehook);
+  const sources = oncehook.defineSources({ bank: { provider: oncehook.standardWebhooks(), on: module.exports } });
+  await using receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'accountId' } } });
+  receiver.seed('accounts', { accountId: 'a', balance: 100 });
+  const withdrawal = { type: 'withdraw', withdrawalId: 'w1', accountId: 'a', amount: 30 };
+
+  for (const change of [{}, {}, { withdrawalId: 'w2', amount: 80 }, { withdrawalId: undefined }])
+    await receiver.send('bank', { ...withdrawal, ...change });
+  await receiver.drain();
+
+  expect(receiver.items('accounts')).toEqual([{ accountId: 'a', balance: 70 }]);
+  expect(receiver.messages).toMatchObject([{ topic: 'withdrawal.declined', payload: { withdrawalId: 'w2' } }]);
+  expect(receiver.parked).toHaveLength(1);
+});
