@@ -1,19 +1,22 @@
-import type { Handler } from 'oncehook';
+import { type Handler, Permanent } from 'oncehook';
 import { credit } from './credit.ts';
 
-/** A numbered slip that moves money to an account. */
+/** A numbered slip that moves money to an account. The bazaar has only one currency. */
 export interface SlipCredited {
   readonly data: {
+    readonly slip?: string;
     readonly account: string;
     /** Minor units. */
     readonly amount: number | bigint;
   };
 }
 
-/** Credits the account that the slip names. */
+/** Credits the account that the slip names, once for each slip. */
 export const creditSlip: Handler<SlipCredited> = async (event, work) => {
-  const { account, amount } = event.body.data;
+  const { slip, account, amount } = event.body.data;
+  if (!slip) throw new Permanent('the slip has no number');
 
+  work.alsoOnce(`slip-credited:${slip}`);
   credit(work, account, amount);
   return { account };
 };

@@ -6,8 +6,9 @@
 
 import { countCommits } from '../../lambda/handlers/count-commits.ts';
 import { countReceipt } from '../../lambda/handlers/count-receipt.ts';
+import { credit } from '../../lambda/handlers/credit.ts';
 import { creditInvoice } from '../../lambda/handlers/credit-invoice.ts';
-import { creditSlip, type SlipCredited } from '../../lambda/handlers/credit-slip.ts';
+import type { SlipCredited } from '../../lambda/handlers/credit-slip.ts';
 import { defineSources, github, type Handler, onceConsumer, standardWebhooks, stripe } from '../../lambda/oncehook.ts';
 import { hasFailingConsumer } from './failing-consumer.ts';
 
@@ -36,7 +37,9 @@ const notifyAndCredit: Handler<SlipCredited & DemoOptions> = async (event, work)
     const response = await fetch(event.body.demo.outside, { method: 'POST', body: key, signal: work.signal });
     return { status: response.status };
   });
-  return creditSlip(event, work);
+  const { account, amount } = event.body.data;
+  credit(work, account, amount);
+  return { account };
 };
 
 export const sources = defineSources({

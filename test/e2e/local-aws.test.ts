@@ -103,7 +103,7 @@ describe('the project’s own stack on the local emulator', () => {
       account: 'shop_e2e',
       isQueued: false,
       deliver: (secret: string, id: string) =>
-        standardDelivery(secret, id, 'slip.credited', { account: 'shop_e2e', amount: 5 }),
+        standardDelivery(secret, id, 'slip.credited', { slip: id, account: 'shop_e2e', amount: 5 }),
     },
   ])('applies each $source event once when duplicates arrive concurrently', async (sent) => {
     const { source, account, isQueued, deliver } = sent;

@@ -77,7 +77,7 @@ describe('the example application', () => {
   it.each([1999, -1, 0, 100_000_000_000_001])(
     'passes an amount of %d minor units through unchanged',
     async (amount) => {
-      const attempted = await attempt(creditSlip, { body: { data: { account: 'a', amount } } });
+      const attempted = await attempt(creditSlip, { body: { data: { slip: 'S-1', account: 'a', amount } } });
 
       expect(attempted.messages).toMatchObject([{ payload: { amount } }]);
     },
@@ -86,7 +86,9 @@ describe('the example application', () => {
   it.each([19.99, '19.99', '1999', '1e3', '', null, undefined, Number.NaN, 2 ** 53])(
     'fails permanently for the invalid amount %j',
     async (amount) => {
-      const attempted = await attempt(creditSlip, { body: { data: { account: 'a', amount: amount as never } } });
+      const attempted = await attempt(creditSlip, {
+        body: { data: { slip: 'S-1', account: 'a', amount: amount as never } },
+      });
 
       expect(attempted).toMatchObject({ outcome: 'permanent', writes: [], messages: [] });
     },
@@ -105,9 +107,23 @@ describe('the example application', () => {
   });
 
   it('credits the account that a slip.credited event names', async () => {
-    expect(await attempt(creditSlip, { body: { data: { account: 'acct-1', amount: 250 } } })).toMatchObject(
-      creditOf('acct-1', 250),
-    );
+    expect(
+      await attempt(creditSlip, { body: { data: { slip: 'S-1', account: 'acct-1', amount: 250 } } }),
+    ).toMatchObject(creditOf('acct-1', 250));
+  });
+
+  it('credits two events for one slip once, and parks a slip without its number', async () => {
+    const receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'accountId' } } });
+    onTestFinished(receiver.close);
+
+    const outcomes: unknown[] = [];
+    for (const slip of ['S-1', 'S-1', 'S-2', undefined]) {
+      const body = { type: 'slip.credited', data: { slip, account: 'a', amount: 5 } };
+      outcomes.push((await receiver.send('bazaar', body, { id: `msg_${outcomes.length}` })).outcome);
+    }
+
+    expect(outcomes).toEqual(['processed', 'duplicate', 'processed', 'parked']);
+    expect(receiver.items('accounts')).toMatchObject([{ balance: 10 }]);
   });
 
   it("sets the plan, guarded by the event's sequence", async () => {
