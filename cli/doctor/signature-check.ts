@@ -31,8 +31,9 @@ export async function checkSignatures(
     const [wrong = [], verified = []] = await metrics.readSeries(QUERIES, source, period);
     if (wrong.length > 0) findings.push(...judge(source, wrong, verified, await recentStart()));
   }
+  const which = deployment.sourcesWithTenants.length === 0 ? 'source' : 'source without tenants';
   if (findings.length === 0 && others.length > 0)
-    findings.push(ok(check, `no source has reported one since its last verified event, in ${LOOKBACK_HOURS} hours`));
+    findings.push(ok(check, `no ${which} has reported one since its last verified event, in ${LOOKBACK_HOURS} hours`));
   return findings;
 }
 

@@ -98,6 +98,12 @@ describe('doctor', () => {
     expect(await h.warnings()).toMatchObject([
       { check: 'signatures of woo', detail: expect.stringMatching(/^1 delivery .*tenant and reason.*dashboard$/) },
     ]);
+    expect(await h.doctor('--no-probes')).toContainEqual(
+      expect.objectContaining({
+        check: 'wrong signatures',
+        detail: expect.stringMatching(/^no source without tenants/),
+      }),
+    );
     expect(JSON.parse(written[0] ?? '')).toMatchObject({
       message: 'delivery rejected',
       source: 'woo',
