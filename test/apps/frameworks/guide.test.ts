@@ -141,7 +141,10 @@ const SAMPLES = [
     path: '/api/github',
     source: 'shop',
     sources: sourcesFor(oncehook.github()),
-    body: { action: 'created', sponsorship: { sponsor: { login: 'a' }, tier: { monthly_price_in_cents: 100 } } },
+    body: {
+      action: 'created',
+      sponsorship: { node_id: 'S_1', sponsor: { login: 'a' }, tier: { monthly_price_in_cents: 100 } },
+    },
     delivery: { id: 'evt_1', type: 'sponsorship.created' },
   },
   {
@@ -210,6 +213,17 @@ describe.each(SAMPLES)('the $name sample', (sample) => {
     expect([await stored(), receiver.parked]).toEqual([[[100], [100]], []]);
     expect(marks.filter((mark) => String(mark).includes('applied'))).toEqual(['v1 applied', 'v1 already-applied']);
   });
+});
+
+it('the Octokit sample credits two events for one sponsorship once', async () => {
+  const sample = SAMPLES.find(({ name }) => name === 'octokit') ?? expect.fail('The guide has no such sample.');
+  const { receiver, send } = await start(sample);
+
+  await send();
+  await receiver.send('shop', { ...sample.body, sender: { login: 'a' } }, { ...sample.delivery, id: 'evt_2' });
+  await receiver.drain();
+
+  expect([await stored(), receiver.parked]).toEqual([[[100], [100]], []]);
 });
 
 it('the billing sample credits twins once, and parks a second currency and an invoice without an ID', async () => {
