@@ -12,8 +12,8 @@ export async function record(
   const item = { TableName: tables.payments, Key: { paymentId } };
   // If another event changes this payment before the commit, the handler runs again.
   const stored = await work.get({ ...item, attributes: ['payment'] });
-  const payment: Payment = stored?.payment ?? { refunds: {}, disputes: {}, granted: 0 };
-  if (!isWellFormed(payment)) throw new Permanent(`The record of ${paymentId} in payments is malformed.`);
+  const payment: Payment | undefined = stored ? stored.payment : { refunds: {}, disputes: {}, granted: 0 };
+  if (!payment || !isWellFormed(payment)) throw new Permanent(`The record of ${paymentId} in payments is malformed.`);
 
   addFact(payment);
   const change = creditsDue(payment) - payment.granted;

@@ -20,12 +20,13 @@ export function creditsDue({ pack, refunds, disputes }: Payment): number {
   return Number((BigInt(pack.credits) * BigInt(kept)) / BigInt(pack.amount));
 }
 
+const isId = (value: string): boolean => typeof value === 'string' && value !== '';
 const isCount = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
 const isMapOf = <Value>(map: Record<string, Value>, isValid: (value: Value) => boolean): boolean =>
   typeof map === 'object' && map !== null && !Array.isArray(map) && Object.values(map).every(isValid);
 
 /** Checks a stored payment. An import can leave a string or null in place of a number, which would corrupt the balance. */
 export const isWellFormed = ({ pack, refunds, disputes, granted }: Payment): boolean =>
-  (pack === undefined ? granted === 0 : !!pack?.accountId && [pack.credits, pack.amount, granted].every(isCount)) &&
+  (pack === undefined ? granted === 0 : isId(pack?.accountId) && [pack.credits, pack.amount, granted].every(isCount)) &&
   isMapOf(refunds, isCount) &&
   isMapOf(disputes, (isWon) => typeof isWon === 'boolean');

@@ -62,9 +62,12 @@ test('the events of a wrongly imported payment are parked', async (t) => {
   const hooks = await receiver();
   t.after(hooks.close);
 
-  for (const payment of invalidImports) {
-    hooks.seed('payments', { paymentId: 'pi_1', payment });
-    assert.equal((await hooks.send('stripe', paid())).outcome, 'parked', JSON.stringify(payment));
+  const withoutPayment = [imported, { Payment: imported }, {}];
+  for (const item of [...withoutPayment, ...invalidImports.map((payment) => ({ payment }))]) {
+    hooks.seed('payments', { paymentId: 'pi_1', ...item });
+    for (const body of [paid(), refund('re_2', 100)]) {
+      assert.equal((await hooks.send('stripe', body)).outcome, 'parked', JSON.stringify(item));
+    }
   }
 
   assert.deepEqual(hooks.items('accounts'), []);

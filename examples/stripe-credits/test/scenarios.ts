@@ -56,7 +56,8 @@ export const imported = {
   granted: 400,
 };
 
-export const invalidImports: object[] = [
+export const invalidImports: unknown[] = [
+  null,
   { ...imported, granted: null },
   { ...imported, granted: '400' },
   { ...imported, refunds: { re_1: '200' } },
@@ -66,5 +67,6 @@ export const invalidImports: object[] = [
   { ...imported, disputes: { du_1: 'lost' } },
   { ...imported, pack: { ...imported.pack, amount: 9.99 } },
   { ...imported, pack: { credits: 500, amount: 1000 } },
+  { ...imported, pack: { ...imported.pack, accountId: { id: 'ada' } } },
   { refunds: {}, disputes: {}, granted: 400 },
 ];

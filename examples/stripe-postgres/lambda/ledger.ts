@@ -19,7 +19,7 @@ export async function record(
     .values({ paymentId, payment: { refunds: {}, disputes: {}, granted: 0 } })
     .onConflictDoUpdate({ target: payments.paymentId, set: { paymentId } })
     .returning();
-  if (!isWellFormed(payment)) throw new Permanent(`The record of ${paymentId} in payments is malformed.`);
+  if (!payment || !isWellFormed(payment)) throw new Permanent(`The record of ${paymentId} in payments is malformed.`);
 
   addFact(payment);
   const change = creditsDue(payment) - payment.granted;

@@ -81,7 +81,7 @@ test('the events of a wrongly imported payment are parked, until it is corrected
 
   for (const payment of [...invalidImports, { payment: imported }, imported]) {
     await orm.delete(schema.payments);
-    await orm.$client.query("insert into payments values ('pi_1', $1)", [payment]);
+    await orm.$client.query("insert into payments values ('pi_1', $1)", [JSON.stringify(payment)]);
     const { outcome } = await hooks.send('stripe', paid());
     assert.equal(outcome, payment === imported ? 'processed' : 'parked', JSON.stringify(payment));
   }
