@@ -14,10 +14,10 @@ const section = sectionOf('examples/stripe-postgres/README.md', 'Correct a wrong
 const correction = /```sql\n([^`]+)/.exec(section)?.[1] ?? '';
 
 it.each([
-  ['refund', 'correction'],
-  ['correction', 'refund'],
-  ['correction', 'correction'],
-] as const)('moves the credits once if an uncommitted %s blocks a %s', async (first, second) => {
+  ['refund', 'correction', 400],
+  ['correction', 'refund', 400],
+  ['correction', 'correction', 500],
+] as const)('moves the credits once if an uncommitted %s blocks a %s', async (first, second, moved) => {
   const project = copyTemplate('stripe-postgres');
   const { onSession, onRefund } = await import(`${project}/lambda/handlers.ts`);
   const pool = new Pool({ connectionString: urlOf(servers().port) });
@@ -31,6 +31,8 @@ it.each([
     refund: (tx: Transaction) => onRefund({ body: refund('re_1', 200) }, { tx }),
     correction: (tx: Transaction) => tx.execute(correction),
   };
+  const balances = async () =>
+    (await pool.query('select json_object_agg(account_id, credits) as balances from accounts')).rows[0].balances;
   await orm.transaction(steps.purchase);
 
   const { blocked } = await orm.transaction(async (tx) => {
@@ -40,10 +42,11 @@ it.each([
     return { blocked: waiting };
   });
   await blocked;
-  for (const step of Object.values(steps)) await orm.transaction(step);
+  expect(await balances()).toEqual({ ada: 0, bob: moved });
 
-  expect((await pool.query('select account_id, credits::int from accounts order by 1')).rows).toEqual([
-    { account_id: 'ada', credits: 0 },
-    { account_id: 'bob', credits: 400 },
-  ]);
+  for (const step of Object.values(steps)) await orm.transaction(step);
+  expect(await balances()).toEqual({ ada: 0, bob: 400 });
+
+  const undone = await pool.query(correction.replace("'ada', 'bob'", "'bob', 'ada'"));
+  expect([undone.rows.length, await balances()]).toEqual([2, { ada: 400, bob: 0 }]);
 });

@@ -68,5 +68,6 @@ export const invalidImports: unknown[] = [
   { ...imported, pack: { ...imported.pack, amount: 9.99 } },
   { ...imported, pack: { credits: 500, amount: 1000 } },
   { ...imported, pack: { ...imported.pack, accountId: { id: 'ada' } } },
+  { ...imported, pack: { ...imported.pack, accountId: '' } },
   { refunds: {}, disputes: {}, granted: 400 },
 ];
