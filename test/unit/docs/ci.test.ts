@@ -86,7 +86,7 @@ it('.ci/run ends with the tests that failed', () => {
 });
 
 it('.ci/run needs no apt-get if the programs are on PATH', () => {
-  const installed = ['initdb', 'pgbouncer', 'google-chrome'];
+  const installed = ['initdb', 'jq', 'pgbouncer', 'google-chrome'];
 
   expect(runCi(['postgres'], 'java -version', `echo 'openjdk version "21"'`, installed).status).toBe(0);
 });
@@ -95,7 +95,7 @@ it('.ci/run names what is missing on a machine without apt-get', () => {
   const { status, stderr } = runCi(['postgres'], '', 'true', ['initdb', 'pgbouncer']);
 
   expect(status).toBe(1);
-  expect(stderr).toContain('Debian packages, and add their programs to PATH: default-jre-headless chromium\n');
+  expect(stderr).toContain('Debian packages, and add their programs to PATH: default-jre-headless jq chromium\n');
 });
 
 it.each([
