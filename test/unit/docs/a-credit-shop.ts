@@ -19,7 +19,7 @@ import { sectionOf } from './pages.ts';
 /** A replay repeats the writes and messages of the first, but not of the second. */
 export const HANDLERS = ['a handler that adds', 'a ledger'] as const;
 export const OWED = { credits: 500, receipts: 1 };
-const TYPE = 'checkout.session.completed';
+export const TYPE = 'checkout.session.completed';
 
 export const sessionOf = ({ body }: { readonly body: unknown }) => Object(body).data.object;
 
@@ -32,23 +32,30 @@ export async function sendReceipt(event: { readonly body: unknown }, work: Pick<
 /** The receiver, worker, consumer and CLI, with the source `stripe`. An event's ID is its buyer, or `buyer-twin`. */
 export async function aCheckout(consumer: Consumer) {
   const m = await aMailer({ consumer });
-  async function follow(line: string): Promise<readonly string[]> {
+  function attempt(line: string) {
     m.clock.advance(1000);
-    const { code, notes, printed } = await m.run(line.replaceAll(/npx oncehook | --stack \S+|'/g, ''), '--yes');
+    const words = line.replaceAll(/npx oncehook | --stack \S+/g, '').match(/'[^']*'|\S+/g) ?? [];
+    const [command = '', ...rest] = words.map((word) => word.replaceAll("'", ''));
+    return m.run(command, ...rest, '--yes');
+  }
+  async function follow(line: string): Promise<readonly string[]> {
+    const { code, notes, printed } = await attempt(line);
     expect(code, `${line}\n${notes}`).toBe(0);
     return printed;
   }
   return {
     ...m,
+    attempt,
     follow,
     deployHandler(
       release: string,
-      handler: Handler,
+      handler: Handler | undefined,
       repair: Handler = sendReceipt,
       process: 'inline' | 'queued' = 'inline',
     ): void {
       const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair } };
-      m.deploySources(defineSources({ stripe: { provider: stripe(), process, on: { [TYPE]: handler }, repairs } }));
+      const on = { 'customer.created': async () => {}, ...(handler && { [TYPE]: handler }) };
+      m.deploySources(defineSources({ stripe: { provider: stripe(), process, on, repairs } }));
       m.release(release);
     },
     async buy(...ids: readonly string[]): Promise<void> {

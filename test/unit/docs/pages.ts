@@ -84,6 +84,13 @@ export const commandsOf = (page: string): readonly string[] =>
     .flatMap(({ code }) => code.trim().split(/\n\s*| && /))
     .filter((line) => !line.startsWith('#'));
 
+/** The first command on a page that contains `text`. @throws if there is none. */
+export function commandWith(page: string, text: string): string {
+  const command = commandsOf(page).find((line) => line.includes(text));
+  if (command === undefined) throw new Error(`${page} has no command with "${text}"`);
+  return command;
+}
+
 /** The text from a heading to the next one. @throws if the page has no such heading. */
 export function sectionOf(page: string, heading: string): string {
   const section = textOf(page)

@@ -1,0 +1,104 @@
+/** Follows the everyday procedures for a payment that was not applied. Each is followed twice, and a twin comes last. */
+import { describe, expect, it } from 'vitest';
+import { paid } from '../../../examples/stripe-credits/test/scenarios.ts';
+import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
+import { aStripeAccount } from '../history/a-stripe-account.ts';
+import { aCreditShop, HANDLERS, OWED, TYPE } from './a-credit-shop.ts';
+import { commandWith } from './pages.ts';
+
+const FAILED = 'docs/operations/failed-events.md';
+const STOP = 'docs/operations/stop-and-discard.md';
+const OUTAGES = 'docs/guides/bursts-and-outages.md';
+
+/** The event in the manual's commands. */
+const ID = 'evt_1PqZ';
+const REDRIVE = commandWith(FAILED, 'redrive --id');
+const BACKFILL = commandWith('docs/operations/troubleshooting.md', 'backfill').replace('charge.refunded', TYPE);
+
+const failing: Handler = () => Promise.reject(new Error('down'));
+const rejecting: Handler = () => Promise.reject(new Permanent('no plan'));
+
+type Shop = Awaited<ReturnType<typeof aCreditShop>>;
+
+/** Checks the money before the twin too, because the twin would otherwise hide a procedure that does nothing. */
+async function followTwice(m: Shop, procedure: () => Promise<unknown>): Promise<void> {
+  expect((await m.accounts())[ID]).not.toEqual(OWED);
+  for (const act of [procedure, procedure, () => m.buy(ID, `${ID}-twin`)]) {
+    await act();
+    await m.workAll();
+    expect((await m.accounts())[ID]).toMatchObject({ credits: OWED.credits });
+    await m.settle();
+    expect([(await m.accounts())[ID], m.parked()]).toEqual([OWED, []]);
+  }
+}
+
+/** Ignores exit codes, because a repeated command may report that nothing is left. */
+const commands =
+  (m: Shop, ...lines: readonly string[]) =>
+  async (): Promise<void> => {
+    for (const line of lines) await m.attempt(line);
+  };
+
+describe.each(HANDLERS)('a payment is credited once with %s', (kind) => {
+  /** The payment met `handler` in release 3f9a1c, and the fix is deployed. */
+  async function anIncident(handler: Handler | undefined, ids = [ID]): Promise<Shop> {
+    const m = await aCreditShop(kind);
+    m.deployHandler('3f9a1c', handler);
+    await m.buy(...ids);
+    m.deployHandler('fixed', m.handler);
+    return m;
+  }
+
+  it.each([
+    ['a redrive', rejecting, [REDRIVE, commandWith(FAILED, 'redrive --all')]],
+    ['a retry', failing, [commandWith(OUTAGES, 'retry stripe'), commandWith(OUTAGES, 'retry --all')]],
+    ['a park and a redrive', failing, [commandWith(STOP, 'park stripe'), REDRIVE]],
+    ['a backfill', undefined, [BACKFILL]],
+    ['the replay of a release', async () => {}, [commandWith('docs/operations/repair.md', 'replay --source')]],
+  ])('after %s, although a twin met the same fault', async (_procedure, handler, lines) => {
+    const m = await anIncident(handler, [ID, `${ID}-twin`]);
+
+    await followTwice(m, commands(m, ...lines));
+  });
+
+  it('after an expired event is redriven with the flag that the output names', async () => {
+    const m = await aCreditShop(kind);
+    const event = paid({ id: `cs_${ID}`, payment_intent: `pi_${ID}`, client_reference_id: ID });
+    await m.sendSigned('stripe', { body: JSON.stringify({ ...event, id: ID, created: 1_700_000_000 }) });
+
+    const { code, notes, printed } = await m.attempt(REDRIVE);
+
+    expect(code).toBe(2);
+    await followTwice(m, commands(m, `${REDRIVE} ${/--process-\w+/.exec([notes, ...printed].join('\n'))?.[0]}`));
+  });
+
+  it('after a mistaken discard and a resend', async () => {
+    const m = await anIncident(rejecting);
+    await m.follow(commandWith(FAILED, 'dlq discard'));
+
+    await followTwice(m, () => m.buy(ID));
+  });
+
+  it('after its message is parked and redriven', async () => {
+    const m = await aCreditShop(kind);
+    await m.buy(ID);
+    await m.follow(commandWith(STOP, 'park --messages').replace('cus_7', `cs_${ID}`)).then(m.settle);
+
+    await followTwice(m, commands(m, commandWith(STOP, 'redrive --queue outbox')));
+  });
+
+  it.each([
+    ['missing', ''],
+    ['unconfirmed', ' --include-unconfirmed'],
+  ])('after reconcile resends it as %s', async (status, flag) => {
+    const m = await aCreditShop(kind);
+    const account = await aStripeAccount(m, m.buy);
+    for (const id of ['earlier', ID]) {
+      if (id !== ID) await m.buy(id);
+      account.events.unshift({ id, type: TYPE, at: m.clock.now(), isAcknowledged: id !== ID || status !== 'missing' });
+      await m.settle();
+    }
+
+    await followTwice(m, () => account.reconcile(commandWith(FAILED, '--resend') + flag));
+  });
+});
