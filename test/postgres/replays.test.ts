@@ -31,8 +31,13 @@ async function aRoute(
 ) {
   await resetDatabase(servers());
   const pool = ambient(new Pool({ connectionString: urlOf(servers().port) }));
+  const applied: unknown[] = [];
   const route = postgres(() => fromPg(pool)).route(
-    () => pool.query('insert into accounts (id) values (gen_random_uuid())').then(() => new Response()),
+    async (request) => {
+      await pool.query('insert into accounts (id) values (gen_random_uuid())');
+      applied.push(/"id":"(\w+)"/.exec(await request.text())?.[1]);
+      return new Response();
+    },
     { secret: SECRET },
   );
   let losesResponse = false;
@@ -49,6 +54,7 @@ async function aRoute(
     url,
     sources,
     runs,
+    applied,
     loseNextResponse() {
       losesResponse = true;
     },
@@ -327,6 +333,25 @@ it('an ordered event gets a warning only if another stack has already applied a 
   }
 
   expect(warnings).toEqual([[], ['out-of-order'], [], [], []]);
+});
+
+it('the advice for out-of-order restores the newest state, also when it is followed twice', async () => {
+  const order: EventRule['order'] = { resource: () => 'sub_1', sequence: ({ id }) => id.slice(1) };
+  const { sources, applied } = await aRoute(undefined, { order });
+  const [first, second] = [await aStack(sources), await aStack(sources, 60_000)];
+  await first.send('e1');
+  await second.send('e0');
+  expect((await second.shown('e0')).warnings).toEqual([
+    {
+      warning: 'out-of-order',
+      advice: expect.stringContaining('replay the newest event from the stack that applied it'),
+    },
+  ]);
+
+  for (let round = 0; round < 2; round += 1) await first.operate('events replay');
+  for (const stack of [first, second]) await stack.send('e0');
+
+  expect([applied, (await first.shown()).warnings]).toEqual([['e1', 'e0', 'e1', 'e1'], []]);
 });
 
 it.each([
