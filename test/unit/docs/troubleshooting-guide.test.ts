@@ -1,6 +1,7 @@
-/** Follows the procedures that recover events which were wrongly skipped. */
+/** Follows the procedures that recover events which were wrongly skipped, or parked for a decision. */
 import { expect, it } from 'vitest';
 import type { Handler } from '../../../lambda/oncehook.ts';
+import { TABLES } from '../../support/config.ts';
 import { aLedger, credit } from '../history/a-bad-release.ts';
 import { sectionOf } from './pages.ts';
 
@@ -51,4 +52,50 @@ it.each([
   await payBoth().then(payBoth);
 
   expect(await h.balances()).toEqual({ in_1: first, in_2: 500 });
+});
+
+/** The event `e1` has paid out a balance of 100. Another 50 arrived before its commit, so it is parked. */
+async function aStaleRead() {
+  const h = await aLedger();
+  const setBalance = (balance: number) => h.stage.put('accounts', { accountId: 'e1', balance });
+  const payouts = new Map<string, number>();
+  const paid: Handler = async (event, work) => {
+    const { balance } = Object(
+      await work.get({ TableName: TABLES.accounts, Key: { accountId: 'e1' }, attributes: ['balance'] }),
+    );
+    await work.step('pay', async (idempotencyKey) => {
+      if (payouts.size === 0) await setBalance(150);
+      if (!payouts.has(idempotencyKey)) payouts.set(idempotencyKey, balance);
+    });
+    await credit(-balance)(event, work);
+  };
+  h.release('good', { on: { paid } });
+  await setBalance(100);
+  await h.pay('e1');
+  expect(h.parked()).toMatchObject([{ parked: { reason: 'stale-read' } }]);
+  return { ...h, setBalance, payouts };
+}
+
+it('a stale read that is corrected by hand and discarded keeps its balance, also after a resend', async () => {
+  const h = await aStaleRead();
+
+  await h.setBalance(50);
+  for (let round = 0; round < 2; round += 1) await h.run('dlq discard --id e1 --reason corrected --yes');
+  await h.pay('e1');
+  await h.workAll();
+
+  expect([await h.balances(), [...h.payouts.values()]]).toEqual([{ e1: 50 }, [100]]);
+});
+
+it('a stale read is cleared and redriven only if its step had no effect, and then debits what it pays', async () => {
+  const h = await aStaleRead();
+  expect((await h.run('dlq show e1')).printed.join('\n')).toContain('Only if it had none, clear and redrive');
+  const [firstKey] = h.payouts.keys();
+  h.payouts.clear();
+
+  await h.run('inbox clear ledger e1 --reason checked --yes');
+  for (let round = 0; round < 2; round += 1) await h.run('dlq redrive --id e1 --yes').then(() => h.workAll());
+  await h.pay('e1');
+
+  expect([await h.balances(), [...h.payouts]]).toEqual([{ e1: 0 }, [[firstKey, 150]]]);
 });
