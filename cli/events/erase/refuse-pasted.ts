@@ -38,7 +38,7 @@ function identifiersOf(part: string): readonly string[] {
 function intendedValues(text: string): readonly string[] {
   const parts = partsOf(text);
   const identifiers = parts.map(identifiersOf);
-  const afterDisplayNames = text.match(/(?<=[<[])[^<>[\]()]+(?=[>\]])|(?<=\()[^()]+@[^()]+(?=\))/g) ?? [];
+  const afterDisplayNames = text.match(/(?<=[<[])[^<>[\]()]+(?=[>\]])|(?<=\()[^()]+[@_][^()]+(?=\))/g) ?? [];
   return [
     ...(parts.length === 1 ? parts.flatMap((part) => [part, wordsOf(part).join(' ')]) : []),
     ...identifiers.flat().filter((word) => /.@./.test(word)),

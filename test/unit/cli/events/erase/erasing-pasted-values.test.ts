@@ -31,6 +31,7 @@ it.each([
   [`Ann Miller mailto:${ANN}`, ANN, 1],
   [`Miller, Ann ${ANN}`, ANN, 1],
   [`Ann Miller, ${ANN}`, ANN, 1],
+  ['Ann Lee (cus_1001)', 'cus_1001', 1],
   ['Ann Miller,', 'Ann Miller', 1],
   ['cus_1001, cus_1002', 'cus_1002', 1],
   ['104900 104901', '104900', 1],
