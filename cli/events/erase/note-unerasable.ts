@@ -30,7 +30,7 @@ export async function noteUnerasable(
     selector === 'value' && 'events that lack this value, or have it only inside a longer text',
     selector === 'tag' &&
       "events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs",
-    'history writes that are still queued. Repeat the command after a HistoryBacklog alarm',
+    'history writes that are still queued. If the command warns of any, repeat it later',
   ];
   const addItNow =
     selector === undefined ? '' : `. Add it now, because this ${selector} selects nothing after the erasure`;

@@ -160,7 +160,7 @@ export async function notePlaces(
       `${plural(backfilled, 'ignored event')} that a backfill may have queued, and that would still apply`,
     (tag ?? payloadValue) !== undefined &&
       `events without this ${tag === undefined ? 'value' : 'tag'}. Also erase by the customer's order and payment IDs`,
-    'events, and their dead letters, that are expired, unrecorded, erased earlier or behind a HistoryBacklog alarm',
+    'events, and their dead letters, that are expired, unrecorded, erased earlier or still queued for history',
     'copies that wait in a queue or the outbox table, until they next return and are dropped; large bodies, for 30 days',
     (await services.deployment.targets()) !== undefined && 'published copies, in the targets of `publish`',
     rows.some(({ row }) => hasCapability(row.store, 'usesSql')) &&

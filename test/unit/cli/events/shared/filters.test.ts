@@ -250,7 +250,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
 
 it.each([
   ['cus_7', /shop e1.*without this tag.*inbox.*logs/s],
-  ['cus_unknown', /0 events to erase.*without this tag.*HistoryBacklog alarm$/s],
+  ['cus_unknown', /0 events to erase.*without this tag.*repeat it later$/s],
 ])('events erase --tag %s lists its events, and then the data that it cannot erase', async (tag, expected) => {
   const h = await aHistory();
   await h.deliver('e1');
