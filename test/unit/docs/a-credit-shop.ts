@@ -72,7 +72,7 @@ export async function aCheckout(consumer: Consumer) {
     },
     async sendMessageAgain(eventId: string): Promise<void> {
       const section = sectionOf('docs/operations/stop-and-discard.md', 'Send a message again');
-      await follow(/`(events [^`]+)`/.exec(section)?.[1]?.replace('evt_1PqZ', eventId) ?? '');
+      await follow(/`(events repair [^`]+)`/.exec(section)?.[1]?.replace('evt_1PqZ', eventId) ?? '');
     },
   };
 }
@@ -124,6 +124,11 @@ export async function aCreditShop(kind: (typeof HANDLERS)[number]) {
     ...m,
     handler,
     repair,
+    /** A bad release's handler, which grants ten times the credits. */
+    tenfold: ((event, work) => {
+      const object = { ...sessionOf(event), metadata: { credits: '5000' } };
+      return handler({ ...event, body: { data: { object } } }, work);
+    }) satisfies Handler,
     accounts: async () =>
       Object.fromEntries((await m.stage.items('accounts')).map(({ accountId, ...rest }) => [accountId, rest])),
   };

@@ -1,4 +1,4 @@
-/** Follows the everyday procedures for a payment that was not applied. Each is followed twice, and a twin comes last. */
+/** Follows the everyday procedures for a payment that was not applied, or applied wrongly: twice, and then a twin. */
 import { describe, expect, it } from 'vitest';
 import { paid } from '../../../examples/stripe-credits/test/scenarios.ts';
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
@@ -13,6 +13,10 @@ const OUTAGES = 'docs/guides/bursts-and-outages.md';
 /** The event in the manual's commands. */
 const ID = 'evt_1PqZ';
 const REDRIVE = commandWith(FAILED, 'redrive --id');
+const REPAIR = commandWith('docs/operations/repair.md', 'credit --source stripe --release 3f9a1c --stack').replace(
+  '-credit',
+  '',
+);
 const BACKFILL = commandWith('docs/operations/troubleshooting.md', 'backfill').replace('charge.refunded', TYPE);
 
 const failing: Handler = () => Promise.reject(new Error('down'));
@@ -39,6 +43,14 @@ const commands =
     for (const line of lines) await m.attempt(line);
   };
 
+async function aTenfoldCredit(kind: (typeof HANDLERS)[number]): Promise<Shop> {
+  const m = await aCreditShop(kind);
+  m.deployHandler('3f9a1c', m.tenfold);
+  await m.buy(ID);
+  m.deployHandler('fixed', m.handler, m.repair);
+  return m;
+}
+
 describe.each(HANDLERS)('a payment is credited once with %s', (kind) => {
   /** The payment met `handler` in release 3f9a1c, and the fix is deployed. */
   async function anIncident(handler: Handler | undefined, ids = [ID]): Promise<Shop> {
@@ -59,6 +71,12 @@ describe.each(HANDLERS)('a payment is credited once with %s', (kind) => {
     const m = await anIncident(handler, [ID, `${ID}-twin`]);
 
     await followTwice(m, commands(m, ...lines));
+  });
+
+  it('after the repair of a release', async () => {
+    const m = await aTenfoldCredit(kind);
+
+    await followTwice(m, commands(m, REPAIR));
   });
 
   it('after an expired event is redriven with the flag that the output names', async () => {
@@ -101,4 +119,15 @@ describe.each(HANDLERS)('a payment is credited once with %s', (kind) => {
 
     await followTwice(m, () => account.reconcile(commandWith(FAILED, '--resend') + flag));
   });
+});
+
+it("a ledger's tenfold credit survives a replay, and the command that the repair prints corrects it", async () => {
+  const m = await aTenfoldCredit('a ledger');
+  await m.follow(`events replay ${ID} --reason trial`).then(m.settle);
+
+  const { code, notes } = await m.attempt(REPAIR);
+
+  expect(code).toBe(2);
+  const [, byId = ''] = /still wrong, run: .*(events repair .*)/.exec(notes) ?? [];
+  await followTwice(m, commands(m, byId.replace('SOURCE ID', `stripe ${ID}`)));
 });
