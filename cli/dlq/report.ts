@@ -69,7 +69,7 @@ export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(1
 export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: FailureSummary): string {
   const { message, reason, types } = deadLetter;
   const since = (iso(isFromInbox(message) ? undefined : message.sentAt) ?? '-').padEnd(24);
-  const mark = isHeld(message) ? ', held' : isGone(message) ? ', payload gone: a repair can emit it again' : '';
+  const mark = isHeld(message) ? ', held' : isGone(message) ? ', payload gone: cannot be redriven' : '';
   const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${abridged(types[0] ?? '')}${mark})`;
   const error = deadLetter.kind === 'event' ? deadLetter.envelope.wait?.parked?.lastError : consumerError;
   const why = error === undefined ? '' : `  ${shownError(error)}`;

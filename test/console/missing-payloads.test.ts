@@ -50,7 +50,7 @@ it('offers a redrive only for the parked message that still has its payload', as
   await audit(page, 'payload-gone');
   await click(page, 'old');
 
-  await expectText(page.locator('.effect')).toContain('A repair can emit the message again');
+  await expectText(page.locator('.effect')).toContain('"Send a message again"');
   expect(await page.getByRole('button', { name: 'Redrive message' }).count()).toBe(0);
   await audit(page, 'payload-gone-event');
 });

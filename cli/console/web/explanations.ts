@@ -34,7 +34,7 @@ export const explainParkReason = (reason: string): Explanation =>
   new Map(Object.entries(PARK_REASONS)).get(reason) ?? { text: reason, mayBeApplied: false };
 
 /** Shown instead of the Redrive button of a message whose dead letter has expired. */
-export const PAYLOAD_GONE = 'The payload is gone. A repair can emit the message again.';
+export const PAYLOAD_GONE = 'The payload is gone. To replace it, see "Send a message again" in the manual.';
 
 /** What each queue carries. */
 export const NOUNS = { events: 'event', outbox: 'message', deliveries: 'outbound webhook' } as const;

@@ -29,3 +29,13 @@ it.each([
 
   expect(await m.accounts()).toEqual({ ada });
 });
+
+it('after the dedup window, the repair reports that it cannot send the receipt', async () => {
+  const m = await aDiscardedReceipt('a handler that adds');
+  await m.passDays(15);
+
+  expect(await m.attempt('events repair send-receipt ada')).toMatchObject({
+    code: 2,
+    notes: expect.stringContaining('the inbox row has expired'),
+  });
+});

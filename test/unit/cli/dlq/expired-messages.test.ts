@@ -15,7 +15,7 @@ describe('a parked message whose dead letter has expired', () => {
     const { run, json } = await aLostReceipt();
     for (const line of lines) await run(line);
 
-    expect((await run('dlq list --queue outbox')).printed[1]).toContain('payload gone: a repair can emit it again');
+    expect((await run('dlq list --queue outbox')).printed[1]).toContain('payload gone: cannot be redriven');
     expect(await json('dlq list --queue outbox')).toMatchObject([{ id: ID, body: { gone: true } }]);
     expect(await run(DISCARD)).toMatchObject({ code: 0, notes: expect.stringMatching(/1 discarded\.?$/) });
     expect(await json('dlq list --queue outbox')).toEqual([]);
