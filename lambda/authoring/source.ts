@@ -41,8 +41,8 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
    */
   readonly id?: (event: IdentifiableEvent) => string;
   /**
-   * Also recognizes events stored under the preset's earlier event ID rules. Turn it off for a new source, or one dedup
-   * window after an upgrade, to save the extra requests.
+   * Also recognizes events stored under the preset's earlier event ID rules. `false` saves those requests, but
+   * a retry can then be applied twice for one dedup window after any upgrade that changes an ID.
    *
    * @default true
    */
