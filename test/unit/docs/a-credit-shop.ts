@@ -7,7 +7,9 @@ import {
   type Consumer,
   defineSources,
   type Handler,
+  type Hooks,
   onceConsumer,
+  RetryLater,
   stripe,
   type Work,
 } from '../../../lambda/oncehook.ts';
@@ -38,6 +40,9 @@ export async function aCheckout(consumer: Consumer) {
     const [command = '', ...rest] = words.map((word) => word.replaceAll("'", ''));
     return m.run(command, ...rest, '--yes');
   }
+  let only: readonly string[] | undefined;
+  const around: Hooks['around'] = ({ id }, next) =>
+    only?.includes(id) === false ? Promise.reject(new RetryLater(60, 'restoring')) : next();
   async function follow(line: string): Promise<readonly string[]> {
     const { code, notes, printed } = await attempt(line);
     expect(code, `${line}\n${notes}`).toBe(0);
@@ -47,6 +52,10 @@ export async function aCheckout(consumer: Consumer) {
     ...m,
     attempt,
     follow,
+    /** Makes all other events wait, as during a restore. Without IDs, all events run again. */
+    runOnly(ids?: readonly string[]): void {
+      only = ids;
+    },
     deployHandler(
       release: string,
       handler: Handler | undefined,
@@ -55,7 +64,7 @@ export async function aCheckout(consumer: Consumer) {
     ): void {
       const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair } };
       const on = { 'customer.created': async () => {}, ...(handler && { [TYPE]: handler }) };
-      m.deploySources(defineSources({ stripe: { provider: stripe(), process, on, repairs } }));
+      m.deploySources(defineSources({ stripe: { provider: stripe(), process, on, repairs } }, { around }));
       m.release(release);
     },
     async buy(...ids: readonly string[]): Promise<void> {

@@ -3,11 +3,16 @@ import { sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/pglite';
 import { migrate } from 'drizzle-orm/pglite/migrator';
 import { afterAll, expect, it } from 'vitest';
+import { type EpochMs, toIso } from '../../../lambda/core/time.ts';
 import { fromDrizzle, postgres } from '../../../lambda/postgres.ts';
 import { sampleWith } from '../../postgres/support/guide.ts';
 import { copyTemplate } from '../../support/payments/template.ts';
 import { startPglite } from '../../support/pglite.ts';
 import { aCheckout, HANDLERS, OWED, sendReceipt, sessionOf } from './a-credit-shop.ts';
+import { sectionOf } from './pages.ts';
+
+const QUERY = sampleWith('select key');
+const [CLEAR = '', REPLAY = ''] = sampleWith('inbox clear outbox:').split('\n');
 
 const pglite = await startPglite();
 afterAll(() => pglite.close());
@@ -25,7 +30,7 @@ async function backUp(): Promise<() => Promise<unknown>> {
     forEachTable((name) => `delete from ${name}; insert into ${name} overriding system value table backup."${name}"`);
 }
 
-it.each(HANDLERS)('restores a lost purchase and a lost receipt once, with %s', async (kind) => {
+async function aSqlShop(kind: (typeof HANDLERS)[number]) {
   const project = copyTemplate('stripe-postgres');
   const orm = drizzle(pglite);
   await pglite.exec('drop schema if exists public, oncehook, drizzle, backup cascade; create schema public');
@@ -45,27 +50,88 @@ it.each(HANDLERS)('restores a lost purchase and a lost receipt once, with %s', a
   const m = await aCheckout(
     db.consumer(async ({ payload }, { tx }) => void (await tx.insert(receipts).values(Object(payload)))),
   );
-  m.deployHandler('good', kind === 'a ledger' ? db.handler(onSession) : adds);
-  const buyers = ['earlier', 'later', 'unmailed'];
+  const handler = kind === 'a ledger' ? db.handler(onSession) : adds;
+  return {
+    ...m,
+    db,
+    handler,
+    /** The steps for one event. */
+    async recover(id: string): Promise<void> {
+      const records = await recordsOf(`stripe#${id}`);
+      const own = records.find(({ key }) => key === `stripe#${id}`);
+      const shown = (await m.follow(`inbox show stripe ${id}`)).join('\n');
+      const replays = shown.match(/(?<=cleared +)\S+(?= .*was processed)/g) ?? [];
+      if (own === undefined || replays.some((at) => new Date(at) > own.processed_at)) {
+        await m.follow(CLEAR.replace('evt_1PqZ', id));
+        const { notes } = await m.attempt(REPLAY.replace('evt_1PqZ', id));
+        if (notes.includes('payload was erased'))
+          await m.follow(`inbox clear stripe ${id} --reason restore`).then(() => m.buy(id));
+        await m.settle();
+        await setRecordTime(id, m.clock.now());
+      } else if (records.length === 1) await m.sendMessageAgain(id).then(m.settle);
+    },
+  };
+}
+
+const recordsOf = async (key: string) =>
+  (await pglite.query<{ key: string; processed_at: Date }>(QUERY.replaceAll('stripe#evt_1PqZ', key))).rows;
+
+/** PostgreSQL has the real time, whereas the receiver has a manual clock. */
+const setRecordTime = (id: string, at: EpochMs) =>
+  pglite.query('update oncehook.oncehook_events set processed_at = $1 where key = $2', [toIso(at), `stripe#${id}`]);
+
+const ACCOUNTS =
+  'select credits, (select count(*) from receipts r where r.account_id = a.account_id) as receipts from accounts a';
+
+it.each(HANDLERS)('restores lost purchases, a lost replay and a lost receipt once, with %s', async (kind) => {
+  const m = await aSqlShop(kind);
+  const buyers = ['earlier', 'erased', 'later', 'replayed', 'unmailed'];
+  m.deployHandler(
+    'idle',
+    m.db.handler(async (_event, { tx }) => void (await tx.execute(sql`select 1`))),
+  );
+  await m.buy('replayed').then(m.settle);
+  await setRecordTime('replayed', m.clock.now());
+  m.deployHandler('good', m.handler);
   await m.buy('earlier').then(m.settle);
   await m.buy('unmailed');
   const restore = await backUp();
-  await m.buy('later').then(m.settle);
+  await m.follow('events replay stripe replayed --reason idle');
+  await m.buy('later', 'erased').then(m.settle);
+  await m.follow('events erase stripe erased --reason request');
+  m.runOnly(buyers);
   await restore();
+  await m.buy('later-twin');
 
-  for (const id of [...buyers, ...buyers]) {
-    const { rows } = await pglite.query<{ key: string }>(sampleWith('select key from').replaceAll('evt_1PqZ', id));
-    if (rows.length === 1) await m.sendMessageAgain(id);
-    if (rows.length === 0) {
-      for (const line of sampleWith('--reason restore').trim().split('\n'))
-        await m.follow(line.replace('evt_1PqZ', id));
-    }
-    await m.settle();
-  }
+  for (const id of [...buyers, ...buyers]) await m.recover(id);
+  expect((await pglite.query(ACCOUNTS)).rows).toEqual(buyers.map(() => OWED));
+  m.runOnly();
   await m.buy(...buyers.map((buyer) => `${buyer}-twin`)).then(m.settle);
 
-  const { rows } = await pglite.query(
-    'select credits, (select count(*) from receipts r where r.account_id = a.account_id) as receipts from accounts a',
+  expect((await pglite.query(ACCOUNTS)).rows).toEqual(buyers.map(() => OWED));
+  expect([m.parked(), m.inQueue('outbox'), m.inQueue('outboxDlq')]).toEqual([[], [], []]);
+});
+
+it('repeats a lost repair once', async () => {
+  const m = await aSqlShop('a handler that adds');
+  const repair = m.db.handler(
+    async (_event, { tx }) => void (await tx.execute(sql`update accounts set credits = credits - 4500`)),
   );
-  expect([rows, m.parked(), m.inQueue('outbox'), m.inQueue('outboxDlq')]).toEqual([[OWED, OWED, OWED], [], [], []]);
+  m.deployHandler('good', m.handler, repair);
+  await m.buy('ann').then(m.settle);
+  await pglite.exec('update accounts set credits = 5000');
+  const restore = await backUp();
+  await m.follow('events repair tenfold ann').then(m.settle);
+  await restore();
+  const [clear = ''] =
+    /inbox clear repair:[^`]+/.exec(sectionOf('docs/operations/data.md', 'Restore PostgreSQL')) ?? [];
+
+  for (let round = 0; round < 2; round += 1) {
+    if ((await recordsOf('repair:tenfold:stripe#ann')).length === 0)
+      await m.follow(clear.replace('NAME', 'tenfold').replace('evt_1PqZ', 'ann'));
+    await m.follow('events repair tenfold ann').then(m.settle);
+  }
+  await m.buy('ann-twin').then(m.settle);
+
+  expect((await pglite.query(ACCOUNTS)).rows).toEqual([OWED]);
 });
