@@ -1,4 +1,4 @@
-/** Follows "Cut over" and "Roll back" in the guide for an existing application. Each invoice is worth 100. */
+/** Follows the cutover of an existing application, its rollback and its recoveries. Each invoice is worth 100. */
 import Stripe from 'stripe';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { hours } from '../../lambda/core/time.ts';
@@ -9,7 +9,7 @@ import { aHistory } from '../unit/history/a-history.ts';
 import { aStripeAccount } from '../unit/history/a-stripe-account.ts';
 import { useServers } from './support/conformance.ts';
 import { resetDatabase, runSql } from './support/fixture.ts';
-import { writeProject } from './support/guide.ts';
+import { sampleWith, writeProject } from './support/guide.ts';
 import { urlOf } from './support/servers.ts';
 
 const servers = useServers();
@@ -51,8 +51,9 @@ async function anApplication(kind: string, customers: readonly string[]) {
     return new Response();
   }
   let route = plain;
-  const network = { losesResponses: false };
+  const network = { losesResponses: false, asksForSignIn: false };
   const { url, close } = await startRoute(async (outgoing, _count, request) => {
+    if (network.asksForSignIn) return void outgoing.end('Sign in');
     const { status, headers } = await route(new Request('http://127.0.0.1/', { method: 'POST', ...request }));
     if (network.losesResponses && request.body.includes(TYPE)) outgoing.destroy();
     else outgoing.writeHead(status, Object.fromEntries(headers)).end();
@@ -136,5 +137,43 @@ describe.each([ADDS, LEDGER])('with %s', (kind) => {
     if (kind === LEDGER) await app.sendDirectly('retried-twin');
 
     expect([await app.balances(), h.parked(), h.queued()]).toEqual([[100, retried], [], []]);
+  });
+
+  it('the replay after mark-missing credits an invoice that a sign-in page acknowledged', async () => {
+    const app = await anApplication(kind, ['first', 'swallowed']);
+    const h = await aReceiver(app.url);
+    h.turnOffExactlyOnce();
+    app.deploy({});
+    await h.send('first');
+    app.network.asksForSignIn = true;
+    await h.send('swallowed');
+    app.network.asksForSignIn = false;
+
+    for (let round = 0; round < 2; round += 1) {
+      for (const { eventId } of await h.json('inbox list --all --contains mark-missing --yes'))
+        await h.run(`events replay stripe ${eventId} --reason swallowed --yes`).then(h.settle);
+    }
+
+    expect(await app.balances()).toEqual([100, 100]);
+  });
+
+  it('the steps after a restore of PostgreSQL credit a lost invoice once', async () => {
+    const app = await anApplication(kind, ['kept', 'lost']);
+    const h = await aReceiver(app.url);
+    app.deploy({});
+    for (const id of ['kept', 'lost']) await h.send(id);
+    for (const undo of [
+      "update accounts set balance = 0 where id = 'lost'",
+      "delete from payments where invoice = 'lost'",
+      "delete from oncehook.oncehook_events where key = 'stripe#lost'",
+    ])
+      await runSql(servers(), undo);
+
+    for (const id of ['kept', 'lost', 'kept', 'lost']) {
+      if ((await runSql(servers(), sampleWith('select key').replaceAll('evt_1PqZ', id))).length === 0)
+        await h.run(`events replay stripe ${id} --reason restore --yes`).then(h.settle);
+    }
+
+    expect(await app.balances()).toEqual([100, 100]);
   });
 });

@@ -39,7 +39,7 @@ export async function followCalls(template: string, { run, addFile }: Project): 
   ]);
 }
 
-/** Credits a skipped pack and then corrects its credits, each twice. A twin and a refund follow. */
+/** Credits a skipped pack and then corrects its credits, each twice. A twin, a refund and a parked pack follow. */
 export async function followCorrections(
   template: string,
   { run, read, write }: Project,
@@ -59,12 +59,19 @@ export async function followCorrections(
   const [replay = ''] = samplesOf(template, 'Credit a skipped pack');
   const [, repair = ''] = samplesOf(template, 'Correct wrong credits');
   const correction = /`(cs_3: .+?)`/.exec(read('README.md'))?.[1];
+  const [park = '', corrections = '', redrive = ''] = samplesOf(template, 'Credit a parked pack').map((code) =>
+    code.replaceAll('_2', '_5').replace('bob', 'flo'),
+  );
   const start = new Date().toISOString();
 
+  await run(park);
+  await poll(output).toContain('cs_5 has no client_reference_id');
   await buy('evt_3');
   await poll(output).toContain('Skipped cs_3: no metadata.credits');
   expect(await run('npx oncehook events list --tag cs_3')).toContain('evt_3');
-  edit('lambda/handlers.ts', (text) => text.replace(/(?<=^const corrections.*)\{\}/m, `{ ${correction} }`));
+  edit('lambda/handlers.ts', (text) =>
+    text.replace(/^const corrections.*/m, corrections.replace('= {', `= { ${correction},`)),
+  );
   edit('lambda/webhooks.ts', (text) => addRepair(template, text));
   await poll(output).toContain('stack updated');
   for (const applications of [2, 3]) {
@@ -85,5 +92,8 @@ export async function followCorrections(
     '+500  pi_3 purchase',
   ]);
   expect(printed).toContain('cy: 480 credits');
+  await run(redrive);
+  await poll(output).toMatch(/processed.* evt_5 /);
+  expect(await run('npm run balances')).toContain('flo: 500 credits');
   await run('npx tsc');
 }

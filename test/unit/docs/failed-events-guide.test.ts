@@ -1,4 +1,5 @@
 /** Follows the everyday procedures for a payment that was not applied, or applied wrongly: twice, and then a twin. */
+import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { paid } from '../../../examples/stripe-credits/test/scenarios.ts';
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
@@ -88,6 +89,19 @@ describe.each(HANDLERS)('a payment is credited once with %s', (kind) => {
 
     expect(code).toBe(2);
     await followTwice(m, commands(m, `${REDRIVE} ${/--process-\w+/.exec([notes, ...printed].join('\n'))?.[0]}`));
+  });
+
+  it('after a failover to a Region with the same data and an empty inbox', async () => {
+    const [first, standby] = [await aCreditShop(kind), await aCreditShop(kind)];
+    await first.buy('earlier').then(first.settle);
+    for (const TableName of ['accounts', 'payments', 'entries']) {
+      for (const Item of await first.items(TableName))
+        await standby.stage.client.send(new PutItemCommand({ TableName, Item }));
+    }
+
+    await followTwice(standby, () => standby.buy(ID));
+
+    expect(await standby.accounts()).toEqual({ earlier: OWED, [ID]: OWED });
   });
 
   it('after a mistaken discard and a resend', async () => {

@@ -5,6 +5,7 @@ import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
 import { schemaSql } from '../../../lambda/postgres/transaction/schema.ts';
 import { afterCommit, fromPglite, postgres } from '../../../lambda/postgres.ts';
 import { startPglite } from '../../support/pglite.ts';
+import { sdkError } from '../../support/protocol.ts';
 import { aLedger } from '../history/a-bad-release.ts';
 import { sectionOf } from './pages.ts';
 
@@ -111,3 +112,51 @@ it('the advice for retry-wrote-nothing applies the skipped event once', async ()
 
   expect(await credited()).toEqual(['e1']);
 });
+
+it('the advice for caught-error makes the missing write once, with a repair', async () => {
+  const h = await aLedger();
+  await pglite.exec(schemaSql('oncehook'));
+  const db = postgres(async () => fromPglite(pglite));
+  const paid = db.handler(async ({ id }, { tx }) => {
+    await tx.query(CREDIT, [id]);
+    await tx.query('savepoint bonus');
+    await tx.query('insert into misspelled values (1)').catch(() => tx.query('rollback to savepoint bonus'));
+  });
+  const bonus = db.handler(async ({ id }, { tx }) => void (await tx.query(CREDIT, [`${id} bonus`])));
+  h.release('bad', { on: { paid }, repairs: { bonus: { paid: bonus } } });
+  await h.pay('e1').then(() => h.workAll());
+
+  for (let round = 0; round < 2; round += 1) {
+    for (const { eventId } of await h.json('inbox list --all --contains caught-error --yes'))
+      await h.run(`events repair bonus ledger ${eventId} --yes`);
+    await h.pay('e1').then(() => h.workAll());
+  }
+
+  expect(await credited()).toEqual(['e1', 'e1 bonus']);
+});
+
+it.each(['moving the schema with its tables', 'finishing all events and switching back to DynamoDB'])(
+  '%s does not repeat an event that only PostgreSQL has committed',
+  async (procedure) => {
+    const h = await aLedger();
+    const retry = async () => {
+      h.clock.advance(hours(1));
+      await h.pay('e1').then(() => h.workAll());
+    };
+    await deploySql(h, 'oncehook');
+    h.stage.intercept(({ input }) =>
+      JSON.stringify(input).includes('processedAt') ? { before: sdkError('AccessDeniedException') } : undefined,
+    );
+    await h.pay('e1').then(() => h.workAll());
+    h.stage.intercept(() => undefined);
+    expect([await credited(), await h.json('inbox list --all --status processed --yes')]).toEqual([['e1'], []]);
+
+    if (procedure.startsWith('moving'))
+      await pglite.exec('alter schema oncehook rename to moved').then(() => deploySql(h, 'moved'));
+    else await retry().then(() => h.release('dynamodb'));
+    await retry().then(retry);
+
+    expect([await credited(), await h.balances()]).toEqual([['e1'], {}]);
+    expect(await h.json('inbox show ledger e1')).toMatchObject([{ status: 'processed' }]);
+  },
+);

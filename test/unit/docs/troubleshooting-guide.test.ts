@@ -81,6 +81,7 @@ it('a stale read that is corrected by hand and discarded keeps its balance, also
 
   await h.setBalance(50);
   for (let round = 0; round < 2; round += 1) await h.run('dlq discard --id e1 --reason corrected --yes');
+  expect(h.parked()).toEqual([]);
   await h.pay('e1');
   await h.workAll();
 

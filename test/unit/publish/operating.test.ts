@@ -69,7 +69,7 @@ it('only a replay changes the key, and the commands say so', async () => {
   expect(replayed).toContain('Every target gets it again with a new key');
 });
 
-it('an unfinished event is parked if a handler replaces publish, because a target may have it', async () => {
+it('an unfinished event is parked until it is cleared if a handler replaces publish, because a target may have it', async () => {
   const h = await aDeployment([FAILED]);
   await h.deliver('e1');
 
@@ -79,6 +79,11 @@ it('an unfinished event is parked if a handler replaces publish, because a targe
 
   expect(h.parked()).toMatchObject([{ parked: { reason: 'possibly-applied' } }]);
   expect(await h.effects()).toBe(0);
+
+  await h.operate('inbox clear shop e1 --reason checked');
+  for (let round = 0; round < 2; round += 1) await h.operate('dlq redrive --all');
+
+  expect([await h.effects(), h.sent.length]).toEqual([1, 1]);
 });
 
 it.each([

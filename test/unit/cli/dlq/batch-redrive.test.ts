@@ -123,15 +123,19 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
     },
   );
 
-  it('parks each entry for a separate decision after a redrive with --process-expired', async () => {
-    const h = await parkedFor(60);
+  it.each(['--all', '--id'])(
+    'parks each entry for a separate decision after a redrive with %s and --process-expired',
+    async (flag) => {
+      const h = await parkedFor(60);
+      const [{ eventId: id }] = await h.json('dlq list');
 
-    await h.run('dlq redrive --all --process-expired --yes');
-    await h.workAll();
-    expect([await h.effects(), (await h.json('dlq list --because expired')).length]).toEqual([1, 2]);
-    await h.run('dlq redrive --id e2 --process-expired --yes');
-    await h.workAll();
+      await h.run(`dlq redrive ${flag === '--id' ? `--id ${id}` : flag} --process-expired --yes`);
+      await h.workAll();
+      expect([await h.effects(), (await h.json('dlq list --because expired')).length]).toEqual([1, 2]);
+      await h.run('dlq redrive --id e2 --process-expired --yes');
+      await h.workAll();
 
-    expect(await h.effects()).toBe(2);
-  });
+      expect(await h.effects()).toBe(2);
+    },
+  );
 });
