@@ -3,7 +3,6 @@ import { sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/pglite';
 import { migrate } from 'drizzle-orm/pglite/migrator';
 import { afterAll, expect, it } from 'vitest';
-import { type EpochMs, toIso } from '../../../lambda/core/time.ts';
 import { fromDrizzle, postgres } from '../../../lambda/postgres.ts';
 import { sampleWith } from '../../postgres/support/guide.ts';
 import { copyTemplate } from '../../support/payments/template.ts';
@@ -55,19 +54,19 @@ async function aSqlShop(kind: (typeof HANDLERS)[number]) {
     ...m,
     db,
     handler,
-    /** The steps for one event. */
-    async recover(id: string): Promise<void> {
+    /** The steps for one event. `at` is the restore time on the receiver's manual clock and on the database's real one. */
+    async recover(id: string, at: { inbox: number; database: number }): Promise<void> {
       const records = await recordsOf(`stripe#${id}`);
       const own = records.find(({ key }) => key === `stripe#${id}`);
       const shown = (await m.follow(`inbox show stripe ${id}`)).join('\n');
-      const replays = shown.match(/(?<=cleared +)\S+(?= .*was processed)/g) ?? [];
-      if (own === undefined || replays.some((at) => new Date(at) > own.processed_at)) {
+      const isReplayed =
+        shown.includes('was processed') && Date.parse(/^ +processed +(\S+)/m.exec(shown)?.[1] ?? '') > at.inbox;
+      if (own === undefined || (isReplayed && own.processed_at.getTime() <= at.database)) {
         await m.follow(CLEAR.replace('evt_1PqZ', id));
         const { notes } = await m.attempt(REPLAY.replace('evt_1PqZ', id));
         if (notes.includes('payload was erased'))
           await m.follow(`inbox clear stripe ${id} --reason restore`).then(() => m.buy(id));
         await m.settle();
-        await setRecordTime(id, m.clock.now());
       } else if (records.length === 1) await m.sendMessageAgain(id).then(m.settle);
     },
   };
@@ -75,10 +74,6 @@ async function aSqlShop(kind: (typeof HANDLERS)[number]) {
 
 const recordsOf = async (key: string) =>
   (await pglite.query<{ key: string; processed_at: Date }>(QUERY.replaceAll('stripe#evt_1PqZ', key))).rows;
-
-/** PostgreSQL has the real time, whereas the receiver has a manual clock. */
-const setRecordTime = (id: string, at: EpochMs) =>
-  pglite.query('update oncehook.oncehook_events set processed_at = $1 where key = $2', [toIso(at), `stripe#${id}`]);
 
 const ACCOUNTS =
   'select credits, (select count(*) from receipts r where r.account_id = a.account_id) as receipts from accounts a';
@@ -91,11 +86,11 @@ it.each(HANDLERS)('restores lost purchases, a lost replay and a lost receipt onc
     m.db.handler(async (_event, { tx }) => void (await tx.execute(sql`select 1`))),
   );
   await m.buy('replayed').then(m.settle);
-  await setRecordTime('replayed', m.clock.now());
   m.deployHandler('good', m.handler);
   await m.buy('earlier').then(m.settle);
   await m.buy('unmailed');
   const restore = await backUp();
+  const at = { inbox: m.clock.now(), database: Date.now() };
   await m.follow('events replay stripe replayed --reason idle');
   await m.buy('later', 'erased').then(m.settle);
   await m.follow('events erase stripe erased --reason request');
@@ -103,7 +98,7 @@ it.each(HANDLERS)('restores lost purchases, a lost replay and a lost receipt onc
   await restore();
   await m.buy('later-twin');
 
-  for (const id of [...buyers, ...buyers]) await m.recover(id);
+  for (const id of [...buyers, ...buyers]) await m.recover(id, at);
   expect((await pglite.query(ACCOUNTS)).rows).toEqual(buyers.map(() => OWED));
   m.runOnly();
   await m.buy(...buyers.map((buyer) => `${buyer}-twin`)).then(m.settle);
