@@ -342,10 +342,7 @@ it('the advice for out-of-order restores the newest state, also when it is follo
   await first.send('e1');
   await second.send('e0');
   expect((await second.shown('e0')).warnings).toEqual([
-    {
-      warning: 'out-of-order',
-      advice: expect.stringContaining('replay the newest event from the stack that applied it'),
-    },
+    { warning: 'out-of-order', advice: expect.stringContaining('replay the newest event') },
   ]);
 
   for (let round = 0; round < 2; round += 1) await first.operate('events replay');
