@@ -61,8 +61,9 @@ export async function aCheckout(consumer: Consumer) {
       handler: Handler | undefined,
       repair: Handler = sendReceipt,
       process: 'inline' | 'queued' = 'inline',
+      otherRepairs: Record<string, Record<string, Handler>> = {},
     ): void {
-      const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair } };
+      const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair }, ...otherRepairs };
       const on = { 'customer.created': async () => {}, ...(handler && { [TYPE]: handler }) };
       m.deploySources(defineSources({ stripe: { provider: stripe(), process, on, repairs } }, { around }));
       m.release(release);
