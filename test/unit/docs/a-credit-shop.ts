@@ -9,6 +9,7 @@ import {
   type Handler,
   type Hooks,
   onceConsumer,
+  Permanent,
   RetryLater,
   stripe,
   type Work,
@@ -115,8 +116,12 @@ async function codeOf(kind: (typeof HANDLERS)[number]): Promise<{ handler: Handl
 /** The shop in DynamoDB. Its ledger is that of `stripe-credits`. */
 export async function aCreditShop(kind: (typeof HANDLERS)[number]) {
   const { handler, repair } = await codeOf(kind);
+  const stoppedMessages = new Set<string>();
   const m = await aCheckout(
-    onceConsumer<{ accountId: string }>(async ({ payload }, work) => add(work, payload.accountId, 'receipts', 1)),
+    onceConsumer<{ accountId: string }>(async ({ id, payload }, work) => {
+      if (stoppedMessages.has(id)) throw new Permanent('stopped');
+      add(work, payload.accountId, 'receipts', 1);
+    }),
   );
   for (const TableName of ['payments', 'entries'] as const) {
     const keys = Object.values(LEDGER_TABLES[TableName]);
@@ -134,6 +139,7 @@ export async function aCreditShop(kind: (typeof HANDLERS)[number]) {
     ...m,
     handler,
     repair,
+    stoppedMessages,
     /** A bad release's handler, which grants ten times the credits. */
     tenfold: ((event, work) => {
       const object = { ...sessionOf(event), metadata: { credits: '5000' } };
