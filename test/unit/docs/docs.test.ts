@@ -4,6 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { REASONS } from '../../../cli/dlq/select-messages.ts';
 import { EVENT_STATUSES } from '../../../cli/records/event-summary.ts';
 import { MESSAGE_STATUSES } from '../../../cli/records/messages.ts';
+import { ADVICE } from '../../../lambda/core/event-warning.ts';
+import { renderAdvice } from '../../../scripts/render-advice.ts';
 import { anchorsOf, codeOf, commandsOf, maps, pages, readmes, root, rowsOf, sectionOf, textOf } from './pages.ts';
 
 const { scripts } = JSON.parse(textOf('package.json'));
@@ -161,12 +163,12 @@ describe('the manual', () => {
     expect(listed.toSorted()).toEqual([...MESSAGE_STATUSES, 'held'].toSorted());
   });
 
-  it('lists every warning on the troubleshooting page', () => {
-    const warnings = textOf('lambda/core/event-warning.ts').match(/(?<=^ {2}')[a-z-]+(?=':)/gm) ?? [];
-    const section = sectionOf('docs/operations/troubleshooting.md', 'An event has a warning');
+  it('has the current advice for TwinMismatch and every warning, which `npm run docs:api` generates', () => {
+    const page = 'docs/reference/advice.md';
 
-    expect(warnings).toContain('unobserved-handler');
-    expect(warnings.filter((warning) => !section.includes(`\`${warning}\``))).toEqual([]);
+    expect(textOf(page)).toBe(renderAdvice());
+    expect(anchorsOf(page).slice(1)).toEqual(['twinmismatch', ...Object.keys(ADVICE)]);
+    expect(sectionOf(page, '`TwinMismatch`')).toContain('discard');
   });
 
   it.each(Object.keys(REASONS))('gives an action in the runbook for the park reason %s', (reason) => {
