@@ -8,7 +8,10 @@ export interface GetInput<Attribute extends string = string> {
   readonly TableName: string | undefined;
   /** The item's primary key, as plain values or in the low-level format. The result always has plain values. */
   readonly Key: Readonly<Record<string, unknown>>;
-  /** The top-level attributes to return and guard, at most 50 per item. An empty list guards only the item's existence. */
+  /**
+   * The top-level attributes to return and guard, at most 50 per item. An empty list guards only the item's existence.
+   * Oncehook cannot guard a whole item, because DynamoDB has no condition for "no attribute was added".
+   */
   readonly attributes: readonly Attribute[];
 }
 
