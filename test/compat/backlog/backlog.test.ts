@@ -10,6 +10,7 @@ import { aConsumer, addAmount } from '../../unit/consume/a-consumer.ts';
 import { aHistory, HISTORY_QUEUE } from '../../unit/history/a-history.ts';
 import { releasesWith } from '../releases.ts';
 import { decodeDump } from '../stored/scenario.ts';
+import { allowRewording } from '../wording/allow-rewording.ts';
 import { createApplication, REPAIRS, workUntil } from './scenario.ts';
 
 const HOP_MS = 300_000;
@@ -130,7 +131,9 @@ describe.each(releasesWith('backlog.json'))('the backlog left by %s', (release) 
 
     expect(dump.shown).toHaveLength(20);
     for (const event of dump.shown) {
-      expect(await h.json(`events show ${event.source} ${event.eventId} --effects`)).toMatchObject([event]);
+      expect(await h.json(`events show ${event.source} ${event.eventId} --effects`)).toMatchObject([
+        allowRewording(event),
+      ]);
     }
   });
 

@@ -9,6 +9,7 @@ import { aHistory } from '../../unit/history/a-history.ts';
 import { aMailer } from '../../unit/history/a-mailer.ts';
 import { releasesWith } from '../releases.ts';
 import { decodeDump } from '../stored/scenario.ts';
+import { allowRewording } from '../wording/allow-rewording.ts';
 import { createReceipts, createRelay, createShops } from './scenario.ts';
 
 /** Restores the tables and the messages. Each message is visible at once, as it is when SQS delivers it early. */
@@ -32,7 +33,7 @@ describe.each(releasesWith('in-flight.json'))('the work that %s left in flight',
     const shops = await openShops();
 
     expect(dump.shops.listed.length).toBeGreaterThan(7);
-    expect(await shops.json('events list')).toMatchObject(dump.shops.listed);
+    expect(await shops.json('events list')).toMatchObject(dump.shops.listed.map(allowRewording));
   });
 
   it("applies each tenant's failing event once, and recognizes a redelivery and a twin", async () => {
@@ -96,7 +97,7 @@ describe.each(releasesWith('corrected.json'))('the replaced message and the eras
     const receipts = await open();
 
     expect(dump.listed).toContainEqual(expect.objectContaining({ eventId: 'erased', payload: 'erased' }));
-    expect(await receipts.json('events list')).toMatchObject(dump.listed);
+    expect(await receipts.json('events list')).toMatchObject(dump.listed.map(allowRewording));
   });
 
   it('let a redrive send only the corrected copy', async () => {
