@@ -79,9 +79,9 @@ const program = await build({
     js: "import{createRequire as createOncehookRequire}from'node:module';const require=createOncehookRequire(import.meta.url);",
   },
   chunkNames: 'cli/[name]-[hash]',
-  // Identifiers are not minified, because errors are recognized by name.
-  minifyWhitespace: true,
-  minifySyntax: true,
+  minify: true,
+  // Errors are recognized by name.
+  keepNames: true,
 });
 const { files, packages } = declarationsOf(Object.values(ENTRY_POINTS));
 const strange = [...packages].filter(
