@@ -23,6 +23,8 @@ import {
 import type { Candidate, Skip } from '../shared/bulk.ts';
 import { replayQueued } from './replay.ts';
 
+const ALREADY_QUEUED = 'the replay is already queued. Only if the queue was purged, replay the event by ID';
+
 export interface ReplayChecks {
   /** The deployed sources, if they can be read. */
   readonly sources: Sources | undefined;
@@ -57,7 +59,7 @@ export async function* selectReplayable(
     if (!isProcessed && inbox.row.status !== 'cleared')
       return { why: 'the replay is running, or waiting for a retry', isExpected: true };
     if (isWaitingInQueue(event, services.clock.now()))
-      return { why: 'the replay is already queued', isExpected: true, earlierResult: replayQueued(event) };
+      return { why: ALREADY_QUEUED, isExpected: true, earlierResult: replayQueued(event) };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
       return { why: 'the deployment has no handler for the event type' };
     if (!hasPayload(event)) return NO_PAYLOAD;
