@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import type { Handler, OrderRule } from '../../../lambda/core/handler/handler.ts';
 import { Permanent } from '../../../lambda/core/handler/handler-errors.ts';
 import { days } from '../../../lambda/core/time.ts';
+import { afterCommit } from '../../../lambda/postgres.ts';
 import { type Body, type Cases, createGate, type Fixture } from '../support/fixture.ts';
 
 const order: OrderRule<Body> = { resource: () => 'sub_1', sequence: (event) => event.body.sequence };
@@ -24,7 +25,30 @@ const twin = (f: Fixture): Handler<Body> =>
     work.alsoOnce('payment');
   });
 
+/** Names its change with facts, and credits it only if the event's sequence is above 0. */
+async function payAfterEmptyRun(f: Fixture): Promise<unknown> {
+  const handle = f.db.handler<Body>(async ({ body }, work) => {
+    work.alsoOnce('payment', { amount: 10 });
+    await afterCommit(() => {});
+    if (body.sequence > 0) await f.library.credit(work.tx, 'a', 10);
+  });
+  for (const sequence of [0, 1, 2]) await f.send(handle, { id: `evt_${sequence}`, sequence });
+  return f.balance();
+}
+
 export const ORDER_CASES = {
+  async 'leaves the name of an empty run free, although it called afterCommit'(f) {
+    expect(await payAfterEmptyRun(f)).toBe(10);
+  },
+
+  async "leaves the name of an empty run free, although a trigger on Oncehook's table wrote"(f) {
+    await f.sql(`create table audit (key text);
+      create function audit() returns trigger language plpgsql as 'begin insert into audit values (new.key); return new; end';
+      create trigger audit after insert on oncehook.oncehook_events for each row execute function audit()`);
+
+    expect(await payAfterEmptyRun(f)).toBe(10);
+  },
+
   async 'does not let an old event reactivate a canceled subscription'(f) {
     await f.send({ order, handle: setPlan(f, 'canceled') }, { sequence: 100 });
 

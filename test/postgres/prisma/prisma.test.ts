@@ -24,6 +24,25 @@ const PRISMA: Library<Prisma.TransactionClient> = {
 describeHandlerMeaning(useServers(), PRISMA);
 
 describeConformance(PRISMA, {
+  async "takes the name of a run whose only write the adapter missed, in a model extension's $parent"(f) {
+    const client = (f.shared().client as PrismaClient).$extends({
+      model: {
+        account: {
+          add(amount: number) {
+            return PRISMA.credit(Object(this).$parent, 'a', amount);
+          },
+        },
+      },
+    });
+    const handle = postgres(() => fromPrisma(client)).handler(async (_event, work) => {
+      work.alsoOnce('payment', { amount: 100 });
+      await work.tx.account.add(100);
+    });
+
+    expect(await f.send(handle)).toEqual({ kind: 'processed', attempt: 1 });
+    expect([(await f.send(handle, { id: 'twin' })).kind, await f.balance()]).toEqual(['duplicate', 100]);
+  },
+
   async 'drops the afterCommit function of a nested transaction that rolls back'(f) {
     const seen: string[] = [];
     const nested = f.db.handler(async (_event, work) => {

@@ -29,7 +29,7 @@ const RUNS_ALL = process.env['ALL_CLIENTS'] === '1';
 const VERSIONS = [3, 4] as const;
 
 const QUICK =
-  /connection (is|that was) lost|drops at BEGIN|become read-only|COMMIT|on the pool after|toJsonb|right password/;
+  /connection (is|that was) lost|drops at BEGIN|become read-only|COMMIT|on the pool after|toJsonb|right password|an empty run/;
 const JSON_SECRET = 'rejects a JSON secret as the connection string without connecting';
 
 const runCase = ({ library }: PostgresJsBuild, test: Cases[string], port = servers().port) =>
