@@ -1,4 +1,5 @@
 import { styleText } from 'node:util';
+import { shorten } from '../../../lambda/core/encoding/cut-text.ts';
 import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts';
 import type { LogEntry } from './log-feed.ts';
 import { type OutcomeLine, readOutcomeLine } from './outcome-line.ts';
@@ -17,12 +18,12 @@ const CONSOLE_FIELDS = ['timestamp', 'level', 'requestId', 'message'];
 const IN_PROGRESS = 'another attempt has this event, so the handler did not run';
 
 /**
- * Formats a log line for the terminal: outcomes as a summary, other lines in full, and metrics not at all
+ * Formats a log line for the terminal: outcomes as a summary, other JSON lines in full, and metrics not at all
  * (`undefined`). Control characters are escaped, because senders control much of the text.
  */
 export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefined {
   const { fields, functionKey } = entry;
-  const text = escapeControls(entry.text);
+  const text = escapeControls(fields === undefined ? shorten(entry.text, MAX_RAW_CHARACTERS) : entry.text);
   if (fields === undefined) return `${functionKey}  ${entry.from === 'platform' ? paint('red', text) : text}`;
   const outcome = readOutcomeLine(entry);
   if (outcome !== undefined)
@@ -43,6 +44,9 @@ export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefine
   if (isPlain && typeof message === 'string') return `${functionKey}  ${indented(message)}`;
   return `${functionKey}  ${metrics === undefined ? text : escapeControls(JSON.stringify({ ...fields, _aws: undefined }))}`;
 }
+
+/** After an unhandled rejection, Node.js prints the failing line of source, which in a bundle fills many screens. */
+const MAX_RAW_CHARACTERS = 500;
 
 /** Keeps line breaks. The later lines are indented, so that they cannot be mistaken for other log entries. */
 const indented = (text: string): string => text.split(/\r?\n/).map(escapeControls).join('\n    ');

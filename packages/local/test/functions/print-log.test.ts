@@ -18,6 +18,13 @@ describe('formatLogEntry', () => {
     expect(line).toBe('receive  duplicate    stripe  invoice.paid  evt_1  4 ms');
   });
 
+  it("shortens the bundle's line that Node.js prints after an unhandled rejection, but not a console.log", () => {
+    const long = 'a;'.repeat(20_500);
+
+    expect(printed(long)).toBe(`receive  ${long.slice(0, 499)}…`);
+    expect(printed(JSON.stringify({ level: 'INFO', message: long }))).toContain(long);
+  });
+
   it('shows the tenant with the source', () => {
     const line = printed(
       '{"message":"event outcome","outcome":"processed","source":"shop","tenant":"7","eventId":"1"}',
