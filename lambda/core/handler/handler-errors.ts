@@ -1,5 +1,8 @@
 /** Errors that control retries. Any other error from a handler is a failed attempt and is retried. */
 
+/** Marks every subclass of `Permanent`, whatever its name. */
+const PERMANENT = /* @__PURE__ */ Symbol.for('oncehook.permanent');
+
 /**
  * Parks the event immediately, without further retries.
  *
@@ -7,6 +10,10 @@
  */
 export class Permanent extends Error {
   override readonly name = 'Permanent';
+
+  static {
+    Object.defineProperty(Permanent.prototype, PERMANENT, { value: true });
+  }
 }
 
 /**
@@ -53,10 +60,9 @@ export class ConditionFailed extends Error {
   }
 }
 
-/**
- * Checks the name instead of using `instanceof`, so that an error from a second copy of this module is recognized too.
- */
-export const isPermanent = (error: unknown): error is Permanent => error instanceof Error && error.name === 'Permanent';
+/** Avoids `instanceof Permanent`, so that an error from a second copy of this module is recognized too. */
+export const isPermanent = (error: unknown): error is Permanent =>
+  error instanceof Error && (error.name === 'Permanent' || PERMANENT in error);
 
 /** Checks the name, like {@link isPermanent}. */
 export const isRetryLater = (error: unknown): error is RetryLater =>
