@@ -83,8 +83,11 @@ function encodeNumber(value: number | bigint, path: string): string {
   return String(value);
 }
 
+/** Copies bytes that their owner may reuse, and keeps their class. A `Buffer`'s own `slice` would share them. */
+export const copyBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes);
+
 function encodeObject(value: object, path: string, depth: number): AttributeValue {
-  if (value instanceof Uint8Array) return { B: value };
+  if (value instanceof Uint8Array) return { B: copyBytes(value) };
   if (value instanceof Set) return encodeSet(value, path);
   if (isNumberValue(value)) return value.toAttributeValue();
   if (depth >= MAX_DEPTH) return refuse(path, `is nested deeper than ${MAX_DEPTH} levels`);

@@ -5,7 +5,7 @@
  * A key attribute cannot be a map, so a request is in that format exactly when its whole key looks like it. Any other
  * value that looks like it is an ordinary map.
  */
-import { type AttributeValue, encodeItem, type Item, MAX_DEPTH, refuse } from './attribute-value.ts';
+import { type AttributeValue, copyBytes, encodeItem, type Item, MAX_DEPTH, refuse } from './attribute-value.ts';
 
 type Attributes = Readonly<Record<string, unknown>>;
 
@@ -93,7 +93,7 @@ const toNumber = (value: unknown, path: string): string =>
   typeof value === 'string' && NUMBER.test(value) ? value : refuse(path, "must be a number as a string, such as '5'");
 
 const toBytes = (value: unknown, path: string): Uint8Array =>
-  value instanceof Uint8Array ? value : refuse(path, 'must be a Uint8Array');
+  value instanceof Uint8Array ? copyBytes(value) : refuse(path, 'must be a Uint8Array');
 
 const toSet = <Member>(value: unknown, path: string, toMember: (member: unknown, path: string) => Member): Member[] =>
   Array.isArray(value) && value.length > 0

@@ -72,7 +72,9 @@ export function createReads({ reader, reservedTables, retry }: ReadDeps): Reads 
     },
     async query(input) {
       userTable('work.query', input?.TableName);
-      return await retry(() => reader.query(input));
+      // The caller may reuse its objects before the request is sent, or sent again.
+      const copy: QueryInput = Object(copyValue({ ...input }));
+      return await retry(() => reader.query(copy));
     },
   };
 }
