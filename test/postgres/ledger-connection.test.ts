@@ -1,6 +1,6 @@
 /** Migrates and connects `stripe-postgres` beside a Drizzle application, on a server that accepts only TLS. */
 import { spawnSync } from 'node:child_process';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { migrate } from 'drizzle-orm/node-postgres/migrator';
 import { Client } from 'pg';
@@ -30,7 +30,7 @@ beforeAll(async () => {
   await client.connect();
 });
 beforeEach(async () => {
-  await client.query('drop schema if exists public, drizzle, oncehook cascade; create schema public');
+  await client.query('drop schema if exists public, ledger, drizzle, oncehook cascade; create schema public');
 });
 afterAll(async () => {
   await client?.end();
@@ -46,19 +46,19 @@ function aProject(authority = ca): string {
   return project;
 }
 
-const migrateLedger = (cwd: string, DATABASE_URL = urlWith('?sslmode=require')) =>
-  spawnSync(process.execPath, ['bin/migrate.ts'], { cwd, env: { DATABASE_URL }, encoding: 'utf8' });
+const migrateLedger = (cwd: string, DATABASE_URL = urlWith('?sslmode=require'), env = {}) =>
+  spawnSync(process.execPath, ['bin/migrate.ts'], { cwd, env: { ...env, DATABASE_URL }, encoding: 'utf8' });
 
-function migrateApplication(date: string, table = 'app0'): Promise<void> {
+function migrateApplication(date: string): Promise<void> {
   const migrationsFolder = writeProject({
     'meta/_journal.json': JSON.stringify({ entries: [{ when: Date.parse(date), tag: 'first' }] }),
-    'first.sql': `create table ${table} (id text primary key)`,
+    'first.sql': 'create table app0 (id text primary key)',
   });
   return migrate(drizzle(client), { migrationsFolder });
 }
 
 const tableNames = async (): Promise<string[]> =>
-  (await client.query("select tablename from pg_tables where schemaname = 'public' order by 1")).rows.map(
+  (await client.query("select tablename from pg_tables where schemaname in ('public', 'ledger') order by 1")).rows.map(
     ({ tablename }) => tablename,
   );
 const TABLES = ['accounts', 'app0', 'entries', 'grants', 'payments', 'receipts', 'spends', 'subscriptions'];
@@ -81,20 +81,41 @@ it('migrates before an application whose migration is older, and again afterward
   expect(await tableNames()).toEqual(TABLES);
 });
 
-it('works with a table that is renamed because the application has its name', async () => {
+it("works beside an application that has the ledger's table names", async () => {
   const project = aProject();
-  await migrateApplication('2026-10-01', 'accounts');
-  expect(migrateLedger(project)).toMatchObject({ status: 1, stderr: expect.stringContaining('Share a database') });
+  await client.query('create table accounts (id text); create table payments (payment_id text, payment jsonb)');
 
-  edit(`${project}/lambda/schema.ts`, "pgTable('accounts'", "pgTable('wallets'");
-  for (const file of globSync(`${project}/drizzle/**/*.*`)) edit(file, 'accounts', 'wallets');
-  migrateLedger(project);
+  expect(migrateLedger(project)).toMatchObject({ status: 0, stderr: '' });
   const { grant, spend } = await importApp(project);
   await grant(drizzle(client), { accountId: 'ada', requestId: 'sign-up', credits: 50 });
   await spend(drizzle(client), { accountId: 'ada', requestId: 'job-1', credits: 10 });
 
-  expect((await client.query('table wallets')).rows).toEqual([{ account_id: 'ada', credits: '40' }]);
+  expect((await client.query('table ledger.accounts')).rows).toEqual([{ account_id: 'ada', credits: '40' }]);
 });
+
+it.each(['payments', 'purchases'])('refuses a database with an earlier ledger in public.%s', async (table) => {
+  await client.query(`create table ${table} (payment_id text primary key, payment jsonb not null);
+    create table spends (account_id text, request_id text, credits bigint)`);
+
+  const result = migrateLedger(aProject());
+
+  expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining('already has a ledger') });
+  expect(await tableNames()).toEqual([table, 'spends']);
+});
+
+it.each(['', '&sslmode=verify-full', '&sslmode=require&uselibpqcompat=true'])(
+  'verifies the server with the trusted authorities for sslrootcert=system%s',
+  (query) => {
+    const [project, url] = [aProject(''), urlWith(`?sslrootcert=system${query}`)];
+    writeFileSync(`${project}/trusted.pem`, ca);
+
+    expect(migrateLedger(project, url)).toMatchObject({ status: 1, stderr: expect.stringMatching(/unable to verify/) });
+    expect(migrateLedger(project, url, { NODE_EXTRA_CA_CERTS: 'trusted.pem' })).toMatchObject({
+      status: 0,
+      stderr: '',
+    });
+  },
+);
 
 it.each(['', '?sslmode=require', '?ssl=true', '?sslnegotiation=direct', '?sslmode=verify-full&sslrootcert=ca.crt'])(
   'a handler connects with the authority if the URL ends with "%s"',
@@ -106,7 +127,7 @@ it.each(['', '?sslmode=require', '?ssl=true', '?sslnegotiation=direct', '?sslmod
 
     expect(await receiver.send('stripe', paid())).toMatchObject({ outcome: 'processed' });
 
-    expect((await client.query('table accounts')).rows).toEqual([{ account_id: 'ada', credits: '500' }]);
+    expect((await client.query('table ledger.accounts')).rows).toEqual([{ account_id: 'ada', credits: '500' }]);
   },
 );
 

@@ -20,7 +20,7 @@ async function aLedger() {
   onTestFinished(() => pool.end());
   const orm = drizzle(pool);
   await migrate(orm, { migrationsFolder: `${project}/drizzle` });
-  await pool.query('truncate accounts, payments, spends, grants, entries');
+  await pool.query('truncate ledger.accounts, ledger.payments, ledger.spends, ledger.grants, ledger.entries');
   const buy = (tx: object, changes = {}) => onSession({ body: paid(changes) }, { tx, emit() {} });
   const steps = {
     refund: (tx: object) => onRefund({ body: refund('re_1', 200) }, { tx }),
@@ -42,8 +42,8 @@ async function aLedger() {
     untilBlocked: (count: number) =>
       expect.poll(async () => (await pool.query('select from pg_locks where not granted')).rowCount).toBe(count),
     async expectBalances(expected: object): Promise<void> {
-      expect(await totalsOf('table accounts')).toEqual(expected);
-      expect(await totalsOf('select account_id, sum(change) from entries group by 1')).toEqual(expected);
+      expect(await totalsOf('table ledger.accounts')).toEqual(expected);
+      expect(await totalsOf('select account_id, sum(change) from ledger.entries group by 1')).toEqual(expected);
     },
   };
 }
@@ -93,7 +93,9 @@ it('two opposite moves do not deadlock', async () => {
 
 it.each([500, 501])('a statement yields each of %i entries once, while another is added', async (count) => {
   const { app, pool, orm } = await aLedger();
-  await pool.query(`insert into entries (account_id, cause, change) select 'bob', '', generate_series(1, ${count})`);
+  await pool.query(
+    `insert into ledger.entries (account_id, cause, change) select 'bob', '', generate_series(1, ${count})`,
+  );
 
   const changes = [];
   for await (const { change } of app.statement(orm, 'bob')) {

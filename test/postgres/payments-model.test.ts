@@ -41,7 +41,10 @@ it('the ledger of stripe-postgres agrees with a model of Stripe payments', async
     seeds: 1,
     faults: [handlers, app].flatMap(({ name }) => [`lost COMMIT of ${name}`, `lost response to ${name}`]),
     async open(_stage, faults) {
-      await sql('truncate accounts, payments, spends, grants, entries, receipts, oncehook.oncehook_events cascade');
+      const tables = ['accounts', 'payments', 'spends', 'grants', 'entries', 'receipts'].map(
+        (name) => `ledger.${name}`,
+      );
+      await sql(`truncate ${tables.join()}, oncehook.oncehook_events cascade`);
       for (const { name, proxy, risk } of [
         { ...handlers, risk: 0.025 },
         { ...app, risk: 0.06 },
@@ -56,11 +59,11 @@ it('the ledger of stripe-postgres agrees with a model of Stripe payments', async
         movePayment: (move) => app.orm.transaction((tx) => movePayment(tx, move)),
         statement: (accountId) => statement(app.orm, accountId),
         async balances() {
-          const accounts = await sql('select account_id as id, credits from accounts');
+          const accounts = await sql('select account_id as id, credits from ledger.accounts');
           return Object.fromEntries(accounts.map(({ id, credits }) => [id, Number(credits)]));
         },
         receipts: () =>
-          sql('select account_id as "accountId", session_id as "sessionId", credits::float8 from receipts'),
+          sql('select account_id as "accountId", session_id as "sessionId", credits::float8 from ledger.receipts'),
         forgetEvents: () => sql('delete from oncehook.oncehook_events'),
       };
     },

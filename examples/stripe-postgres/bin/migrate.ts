@@ -16,6 +16,13 @@ npm test needs no database server.`);
   process.exit(1);
 }
 
+/** Recognizes the payments and spends of a ledger in `public` by their columns, because tables can be renamed. */
+const EARLIER_LEDGER = `with tables as (
+  select array_agg(attname::text) as columns from pg_attribute join pg_class on pg_class.oid = attrelid
+  where relnamespace = to_regnamespace('public') and relkind in ('r', 'p') group by attrelid)
+select from tables payments, tables spends
+where payments.columns @> '{payment_id,payment}' and spends.columns @> '{account_id,request_id,credits}'`;
+
 const TRUST = "Paste the PEM text of the database's certificate authority into lambda/connection.ts.";
 try {
   const settings = connectionSettings(databaseUrl);
@@ -23,6 +30,10 @@ try {
     console.warn(`The file in sslrootcert is not deployed. ${TRUST}`);
   const client = new Client({ ...settings, connectionTimeoutMillis: 10_000 });
   await client.connect();
+  if ((await client.query(EARLIER_LEDGER)).rows.length > 0) {
+    throw new Error(`The database already has a ledger in the public schema. A second ledger would credit its payments again.
+Use another database, or keep the earlier project's lambda/schema.ts, drizzle/ and bin/migrate.ts.`);
+  }
   // Drizzle skips migrations that are older than this table's newest row, so your application must not share the table.
   // Never change the name after the first migration, or all migrations run again.
   await migrate(drizzle(client), { migrationsFolder: 'drizzle', migrationsTable: 'ledger_migrations' });
@@ -33,7 +44,10 @@ try {
   if (/self.signed|unable to (get|verify)|certificate signature/.test(reason)) console.error(TRUST);
   if (/does not support SSL/.test(reason))
     console.error('For a development database, add ?sslmode=disable to the URL.');
-  if (/already exists/.test(reason)) console.error('See "Share a database" in README.md.');
+  if (/schema .* already exists/.test(reason))
+    console.error(
+      'If that schema is not this ledger, choose another name in lambda/schema.ts and throughout drizzle/.',
+    );
   process.exit(1);
 }
 

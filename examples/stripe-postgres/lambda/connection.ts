@@ -17,7 +17,15 @@ export function connectionSettings(databaseUrl: string): ClientConfig {
     throw new Error('The URL is invalid or has no host. Percent-encode special characters in its password: # is %23.');
   }
 
-  if (certificateAuthority === '' || url.searchParams.get('sslmode') === 'disable') {
+  const isPlaintext = url.searchParams.get('sslmode') === 'disable';
+  const editedUrl = (): string => databaseUrl.split('?')[0] + url.search;
+  // To libpq, this value means verified TLS with the publicly trusted authorities. pg would read it as a file name.
+  if (url.searchParams.get('sslrootcert') === 'system') {
+    url.searchParams.delete('sslrootcert');
+    if (!isPlaintext) url.searchParams.set('sslmode', 'verify-full');
+    return connectionSettings(editedUrl());
+  }
+  if (certificateAuthority === '' || isPlaintext) {
     const isRemote = !THIS_MACHINE.test(url.searchParams.get('host') ?? url.hostname);
     return { connectionString: databaseUrl, ...(isRemote && { ssl: true }) };
   }
@@ -28,5 +36,5 @@ export function connectionSettings(databaseUrl: string): ClientConfig {
   }
   // An editor may indent pasted text, which PEM does not allow.
   const ca = certificateAuthority.replace(/^\s+/gm, '');
-  return { connectionString: databaseUrl.split('?')[0] + url.search, ssl: { ca } };
+  return { connectionString: editedUrl(), ssl: { ca } };
 }

@@ -1,21 +1,24 @@
 import { sql } from 'drizzle-orm';
-import { bigint, jsonb, pgTable, primaryKey, serial, text, timestamp } from 'drizzle-orm/pg-core';
+import { bigint, jsonb, pgSchema, primaryKey, serial, text, timestamp } from 'drizzle-orm/pg-core';
 import type { Payment } from './payment.ts';
 
-export const accounts = pgTable('accounts', {
+/** Separates the ledger from an application in the same database, whose tools manage `public`. */
+export const ledgerSchema = pgSchema('ledger');
+
+export const accounts = ledgerSchema.table('accounts', {
   accountId: text('account_id').primaryKey(),
   /** Negative if credits were spent before their payment was refunded or disputed. */
   credits: bigint({ mode: 'number' }).notNull(),
 });
 
 /** Never delete a payment, or a resent event credits it again. */
-export const payments = pgTable('payments', {
+export const payments = ledgerSchema.table('payments', {
   paymentId: text('payment_id').primaryKey(),
   payment: jsonb().$type<Payment>().notNull(),
 });
 
 /** The successful requests of `spend`. A request is safe to repeat for as long as its row exists. */
-export const spends = pgTable(
+export const spends = ledgerSchema.table(
   'spends',
   {
     accountId: text('account_id').notNull(),
@@ -26,7 +29,7 @@ export const spends = pgTable(
 );
 
 /** The requests of `grant`, whose IDs are separate from those of `spend`. */
-export const grants = pgTable(
+export const grants = ledgerSchema.table(
   'grants',
   {
     accountId: text('account_id').notNull(),
@@ -37,7 +40,7 @@ export const grants = pgTable(
 );
 
 /** Every change of a balance. An entry is inserted while its account is locked, so the IDs give the true order. */
-export const entries = pgTable(
+export const entries = ledgerSchema.table(
   'entries',
   {
     accountId: text('account_id').notNull(),
@@ -49,14 +52,14 @@ export const entries = pgTable(
   (table) => [primaryKey({ columns: [table.accountId, table.entryId] })],
 );
 
-export const receipts = pgTable('receipts', {
+export const receipts = ledgerSchema.table('receipts', {
   id: serial().primaryKey(),
   accountId: text('account_id').notNull(),
   sessionId: text('session_id').notNull(),
   credits: bigint({ mode: 'number' }).notNull(),
 });
 
-export const subscriptions = pgTable('subscriptions', {
+export const subscriptions = ledgerSchema.table('subscriptions', {
   id: text().primaryKey(),
   customer: text().notNull(),
   status: text().notNull(),

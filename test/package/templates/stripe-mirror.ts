@@ -136,7 +136,7 @@ export async function mirrorSubscriptions(project: string, env: NodeJS.ProcessEn
   const processed = async () => (await scan(tables.inbox)).filter(({ status }) => status === 'processed').length;
   await expect.poll(processed, { timeout: 300_000, interval: 1000 }).toBe(2 * SUBSCRIPTIONS * CHANGES);
 
-  const rows = await (database === undefined ? scan(tables.billing) : runSql(database, 'table subscriptions'));
+  const rows = await (database === undefined ? scan(tables.billing) : runSql(database, 'table ledger.subscriptions'));
   const stored = new Map(rows.map(({ id, subscriptionId, status }) => [subscriptionId ?? id, status]));
   const wrong = (source: string): number =>
     [...versions.keys()].filter((id) => id.includes(source) && stored.get(id) !== subscription(id).status).length;
