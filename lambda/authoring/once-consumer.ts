@@ -48,7 +48,7 @@ export interface ConsumerOptions extends HandlerOptions {
   readonly onConditionFailed?: 'fail' | 'rerun' | undefined;
   /**
    * Retries a failed message with backoff for this long after its first failure, up to `hours(72)`. With `outboxFifo`, the
-   * rest of its group waits meanwhile.
+   * rest of its group waits meanwhile. A consumer that is still waiting at the function's time limit has failed too.
    * @default dead-letter after five attempts, or after 20 hours for a topic that uses `publish`
    */
   readonly retryFor?: DurationMs | undefined;
