@@ -1,3 +1,8 @@
+// Replace the bundle ID and the app's Apple ID below.
+// The source's secret is Apple's root certificate, from https://www.apple.com/certificateauthority/, in base64:
+//   openssl base64 -A -in AppleRootCA-G3.cer
+// For sandbox purchases, add a second source whose verifier uses Environment.SANDBOX. Never use XCODE or
+// LOCAL_TESTING, which skip verification.
 import { Environment, SignedDataVerifier, VerificationException, VerificationStatus } from '@apple/app-store-server-library';
 import { asyncScheme, definePreset } from 'oncehook';
 

@@ -1,3 +1,7 @@
+// Replace the audience and the package name below.
+// Create an authenticated Pub/Sub push subscription, and store its service account's email address as the source's secret.
+// Notifications for other apps on the topic are acknowledged and ignored. Rejecting them would make Pub/Sub redeliver
+// them, and slow the whole subscription.
 import { OAuth2Client } from 'google-auth-library';
 import { asyncScheme, definePreset } from 'oncehook';
 

@@ -1,11 +1,16 @@
 /**
  * Limits how often attempts start. Events beyond the limit wait in the queue, without using an attempt. So do retries:
  * behind a backlog of many hours, a step can be sent again after the API has forgotten its idempotency key.
+ * Attempts from `events retry` are not limited.
+ *
+ * A changed limit reaches waiting events within five minutes. If you change only what `key` returns, they keep their
+ * time slots, so change `perSecond` slightly too. A redriven event can keep its slot for 12 hours if it was parked as
+ * `unconfirmed`, or if SQS has delivered it more than once since the redrive.
  */
 export interface RateLimit<Body = unknown> {
   /**
    * Attempts per second, which may be a fraction. Up to one second's worth can start at once, so stay a tenth below a
-   * hard limit.
+   * hard limit. It sets no minimum gap: below 1, the gap between two events can shrink by up to ten seconds.
    */
   readonly perSecond: number;
   /**

@@ -23,7 +23,10 @@ export interface SignedTimestamp {
   readonly toleranceSeconds?: number | { readonly past: number; readonly future: number };
 }
 
-/** One part of the signed bytes. `url` is the source's `publicUrl`, and `json` is a path in a JSON body of at most 1 MiB. */
+/**
+ * One part of the signed bytes. `url` is the source's `publicUrl`, and `json` is a path in a JSON body of at most 1 MiB.
+ * Its value must be a string or a safe integer. If the provider changes it before signing, use a `code` scheme.
+ */
 export type SignedPart =
   | 'body'
   | 'timestamp'

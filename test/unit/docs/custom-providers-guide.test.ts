@@ -7,11 +7,16 @@ import * as oncehook from '../../../lambda/oncehook.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { anOperatorOf } from '../cli/secret/an-operator-of.ts';
-import { blocksOf, rowsOf } from './pages.ts';
+import { blocksOf, rowsOf, textOf } from './pages.ts';
+
+const SAMPLES = [
+  ...blocksOf('docs/guides/custom-providers.md'),
+  { code: textOf('docs/guides/recipes/woocommerce-orders.ts') },
+];
 
 /** Runs the sample that declares `name`, and returns its exports. */
 function exportsOf(name: string) {
-  const sample = blocksOf('docs/guides/custom-providers.md').find(({ code }) => code.includes(`const ${name}`));
+  const sample = SAMPLES.find(({ code }) => code.includes(`const ${name}`));
   const { code } = transformSync(sample?.code ?? '', { loader: 'ts', format: 'cjs' });
   function load(id: string): unknown {
     if (id === './woocommerce.ts') return exportsOf('wooCommerce');
