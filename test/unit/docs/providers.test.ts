@@ -8,6 +8,8 @@ import { receiverOf } from '../receive/a-source.ts';
 import { rowsOf, textOf } from './pages.ts';
 
 const page = textOf('docs/reference/providers.md');
+const [COLUMNS = []] = rowsOf('docs/reference/providers.md');
+
 /** Returns the cells of the table row for a preset without options. */
 const rowOf = (factory: string): readonly string[] =>
   (new RegExp(`^\\| \`${factory}\\((?:\\{…\\})?\\)\`.*`, 'm').exec(page)?.[0] ?? '').split(' | ');
@@ -24,13 +26,14 @@ const longestIn = (cell = ''): number | undefined => {
 describe('every exported preset', () => {
   it.each([...factories])('%s has a test and a row in docs/reference/providers.md', (file, { name }) => {
     expect(textOf(`test/unit/providers/${file}.test.ts`)).toMatch(new RegExp(`testPreset\\(\\s*${name},`));
-    expect(rowOf(name)).toHaveLength(8);
+    expect(rowOf(name)).toHaveLength(COLUMNS.length);
   });
 
   it.each([...factories].filter(([file]) => file !== 'hmac'))(
     '%s matches its row in the documentation',
     (_file, factory) => {
-      const [, , , , , waits, sendsAgain, resigned] = rowOf(factory.name);
+      const cell = (column: string) => rowOf(factory.name)[COLUMNS.indexOf(column)];
+      const [waits, sendsAgain, resigned] = ['Timeout', 'Retries', 'Re-signed'].map(cell);
       const { deadline, redelivers, retryHorizon } = factory();
 
       expect(longestIn(waits)).toBe(deadline);
