@@ -30,46 +30,60 @@ const graph = (width: number, title: string, props: GraphWidgetProps): IWidget =
     ...props,
   });
 
+/** A number that includes the current period. The CDK offers `liveData` only for graphs. */
+class LiveValueWidget extends SingleValueWidget {
+  override toJson(): object[] {
+    return super.toJson().map((widget) => ({ ...widget, properties: { ...widget.properties, liveData: true } }));
+  }
+}
+
 /**
- * Dedup hits and received events in one graph, whose legend has the totals of the selected period.
+ * The count of dedup hits, their graph and the latest ones. Without live data, a hit would appear only a minute after
+ * its five-minute period has ended.
  *
- * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/graph-dynamic-labels.html
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch-live-data.html
  */
-const dedupGraph = ({ total, duplicateRate }: OwnMetrics): IWidget =>
-  graph(24, 'Dedup hits and received events', {
-    left: [METRICS.duplicates, METRICS.received].map((name) => total(name, { label: `${name} (total: \${SUM})` })),
+const dedupRow = ({ receive, retries }: Parts, { total, duplicateRate }: OwnMetrics): IWidget[] => [
+  new LiveValueWidget({
+    title: 'Dedup hits',
+    width: 6,
+    height: HEIGHT,
+    setPeriodToTimeRange: true,
+    metrics: [total(METRICS.duplicates), duplicateRate()],
+  }),
+  graph(8, 'Dedup hits and duplicate rate', {
+    left: [total(METRICS.duplicates)],
     right: [duplicateRate()],
     rightYAxis: PERCENT,
-  });
+    liveData: true,
+  }),
+  // These two functions log each event's outcome. The metric leaves out repairs and the leftover messages of an
+  // operator's retry, which have the same outcome.
+  new LogQueryWidget({
+    title: 'Latest dedup hits',
+    width: 10,
+    height: HEIGHT,
+    logGroupNames: [receive.logGroup, retries.work.logGroup].map(({ logGroupName }) => logGroupName),
+    queryLines: [
+      `fields @timestamp, ${[LOG_FIELDS.source, LOG_FIELDS.eventId, LOG_FIELDS.eventType].join(', ')}`,
+      `filter ${LOG_FIELDS.message} = "${OUTCOME_MESSAGE}" and ${LOG_FIELDS.outcome} = "duplicate" and ${METRICS.duplicates} > 0`,
+      'sort @timestamp desc',
+      'limit 50',
+    ],
+  }),
+];
 
-/** Dedup hits of several sources: totals, over time, and by source. */
-const dedupRows = (sources: readonly string[], { total, forSource, duplicateRate }: OwnMetrics): IWidget[][] => [
-  [
-    new SingleValueWidget({
-      title: 'Dedup hits',
-      width: 6,
-      height: HEIGHT,
-      setPeriodToTimeRange: true,
-      metrics: [total(METRICS.duplicates), duplicateRate()],
-    }),
-    graph(18, 'Dedup hits and duplicate rate', {
-      left: [total(METRICS.duplicates)],
-      right: [duplicateRate()],
-      rightYAxis: PERCENT,
-    }),
-  ],
-  [
-    graph(12, 'Dedup hits by source', { left: sources.map((source) => forSource(METRICS.duplicates, source)) }),
-    graph(12, 'Dedup hits by source, % of received', {
-      left: sources.map((source) => duplicateRate(source)),
-      leftYAxis: PERCENT,
-    }),
-  ],
+const dedupBySourceRow = (sources: readonly string[], { forSource, duplicateRate }: OwnMetrics): IWidget[] => [
+  graph(12, 'Dedup hits by source', { left: sources.map((source) => forSource(METRICS.duplicates, source)) }),
+  graph(12, 'Dedup hits by source, % of received', {
+    left: sources.map((source) => duplicateRate(source)),
+    leftYAxis: PERCENT,
+  }),
 ];
 
 /**
- * The rows of the dashboard. With one source, each metric appears only once, which keeps a project from `init` within
- * the free tier's 50 metrics. The graphs by source exceed that limit anyway.
+ * The rows of the dashboard. With one source, it omits some durations, which keeps a project from `init` within the
+ * free tier's 50 metrics. The graphs by source exceed that limit anyway.
  *
  * @see https://aws.amazon.com/cloudwatch/pricing/
  */
@@ -86,9 +100,17 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
     ...[receive, retries.work, outbox.dispatch, outbox.sweep, consume],
     ...[deliveries?.deliver, reconciliation?.reconcile],
   ].filter((each) => each !== undefined);
+  // The outbox's lag already shows a slow dispatch or sweep.
+  const functionDurations = graph(8, 'Functions: p99 duration', {
+    left: functions
+      .filter((each) => each !== outbox.dispatch && each !== outbox.sweep)
+      .map(({ lambda, name }) => lambda.metricDuration({ label: name, statistic: 'p99' })),
+    leftYAxis: MS,
+  });
 
   return [
-    ...(hasOneSource ? [[dedupGraph(metrics)]] : dedupRows(sources, metrics)),
+    dedupRow(parts, metrics),
+    ...(hasOneSource ? [] : [dedupBySourceRow(sources, metrics)]),
 
     // Waiting and parked events. Backoff reduces the number of failed attempts even while an outage continues, so only
     // the queue depth shows whether it has ended.
@@ -107,8 +129,8 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
 
     // Incoming events and their outcomes.
     [
-      graph(8, hasOneSource ? 'Processed and ignored events' : 'Received, processed and ignored events', {
-        left: [...(hasOneSource ? [] : [total(METRICS.received)]), total(METRICS.processed), total(METRICS.ignored)],
+      graph(8, 'Received, processed and ignored events', {
+        left: [total(METRICS.received), total(METRICS.processed), total(METRICS.ignored)],
         right: [total(METRICS.eventWarnings)],
       }),
       graph(8, 'Concurrent duplicates and lease takeovers', {
@@ -207,37 +229,15 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
           ],
         ]),
 
-    // Lambda's own metrics, with one line per function. The outbox's lag already shows a slow dispatch or sweep.
+    // Lambda's own metrics, with one line per function.
     [
-      graph(8, 'Functions: errors', {
+      graph(hasOneSource ? 12 : 8, 'Functions: errors', {
         left: functions.map(({ lambda, name }) => lambda.metricErrors({ label: name })),
       }),
-      graph(8, 'Functions: throttled invocations', {
+      graph(hasOneSource ? 12 : 8, 'Functions: throttled invocations', {
         left: functions.map(({ lambda, name }) => lambda.metricThrottles({ label: name })),
       }),
-      graph(8, 'Functions: p99 duration', {
-        left: functions
-          .filter((each) => each !== outbox.dispatch && each !== outbox.sweep)
-          .map(({ lambda, name }) => lambda.metricDuration({ label: name, statistic: 'p99' })),
-        leftYAxis: MS,
-      }),
-    ],
-
-    // The most recent duplicates, from the logs of the two functions that log each event's outcome. The metric
-    // leaves out repairs and the leftover messages of an operator's retry, which have the same outcome.
-    [
-      new LogQueryWidget({
-        title: 'Latest dedup hits',
-        width: 24,
-        height: HEIGHT,
-        logGroupNames: [receive.logGroup, retries.work.logGroup].map(({ logGroupName }) => logGroupName),
-        queryLines: [
-          `fields @timestamp, ${[LOG_FIELDS.source, LOG_FIELDS.eventId, LOG_FIELDS.eventType].join(', ')}`,
-          `filter ${LOG_FIELDS.message} = "${OUTCOME_MESSAGE}" and ${LOG_FIELDS.outcome} = "duplicate" and ${METRICS.duplicates} > 0`,
-          'sort @timestamp desc',
-          'limit 50',
-        ],
-      }),
+      ...(hasOneSource ? [] : [functionDurations]),
     ],
   ];
 }

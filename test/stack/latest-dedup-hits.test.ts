@@ -13,7 +13,7 @@ const written = collectWrittenLines();
 
 /** Evaluates the widget's filter, which may consist of comparisons with `=` and `>`, joined by `and`. */
 function isListed(line: Readonly<Record<string, unknown>>): boolean {
-  const [, filter = ''] = /\| filter (.*)/.exec(widgets.at(-1).properties.query) ?? [];
+  const [, filter = ''] = /\| filter (.*)/.exec(widgets[2].properties.query) ?? [];
   return filter.split(' and ').every((comparison) => {
     const [, field = '', operator, value = ''] = /^(\w+) ([=>]) (.+)$/.exec(comparison) ?? [];
     return operator === '>' ? Number(line[field]) > JSON.parse(value) : line[field] === JSON.parse(value);

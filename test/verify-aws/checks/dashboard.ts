@@ -18,6 +18,8 @@ interface SeriesOptions {
 
 interface Widget {
   readonly title: string;
+  readonly y: number;
+  readonly liveData?: boolean;
   /** Each has a namespace, a metric's name, the name and value of each dimension, and options. An expression has only options. */
   readonly metrics?: readonly (readonly (string | SeriesOptions)[])[];
   readonly query?: string;
@@ -32,9 +34,30 @@ const CAUSED_ROWS: readonly (readonly [title: string, description: string, match
   ['Latest dedup hits', 'a duplicate', (row) => row[LOG_FIELDS.eventId]?.startsWith('evt_') === true],
 ];
 
-/** @param expected A lower limit, because the worker counts duplicates too, and CloudWatch can count a log line twice. */
+/** Every dashboard starts with these widgets, whatever its sources. */
+const FIRST_ROW = ['Dedup hits', 'Dedup hits and duplicate rate', 'Latest dedup hits'] as const;
+
+/**
+ * Checks the count and the graph of the first row. `checkDashboard` runs its log query.
+ *
+ * @param expected A lower limit, because the worker counts duplicates too, and CloudWatch can count a log line twice.
+ */
 export async function checkDedupHits(monitoring: Monitoring, expected: number): Promise<string> {
-  const queries = metricQueriesOf(titled('Dedup hits', await readWidgets(monitoring)));
+  const row = (await readWidgets(monitoring)).filter(({ y }) => y === 0);
+  for (const title of FIRST_ROW) {
+    ensure(
+      row.some((widget) => widget.title === title),
+      `The dashboard's first row lacks "${title}".`,
+    );
+  }
+  const [count, graph] = FIRST_ROW;
+  await awaitHits(monitoring, titled(graph, row), expected);
+  return awaitHits(monitoring, titled(count, row), expected);
+}
+
+function awaitHits(monitoring: Monitoring, widget: Widget, expected: number): Promise<string> {
+  ensure(widget.liveData === true, `"${widget.title}" does not show live data.`);
+  const queries = metricQueriesOf(widget);
   return monitoring.waits.forMetric(async () => {
     const [counts = [], rates = []] = await readSeries(monitoring, queries);
     const hits = counts.reduce((sum, value) => sum + value, 0);
@@ -61,8 +84,9 @@ export async function checkDashboard(monitoring: Monitoring): Promise<string> {
 async function readWidgets({ cloudWatch, waits, output }: Monitoring): Promise<readonly Widget[]> {
   const DashboardName = output('DashboardUrl').split('/').at(-1);
   const { DashboardBody = '' } = await waits.forEffect(() => cloudWatch.getDashboard({ DashboardName }));
-  const widgets: readonly { readonly properties: Widget }[] = JSON.parse(DashboardBody).widgets;
-  return widgets.map(({ properties }) => properties);
+  const widgets: readonly { readonly y: number; readonly properties: Omit<Widget, 'y'> }[] =
+    JSON.parse(DashboardBody).widgets;
+  return widgets.map(({ y, properties }) => ({ ...properties, y }));
 }
 
 function titled(title: string, widgets: readonly Widget[]): Widget {

@@ -78,7 +78,10 @@ it.each([
   ['is too low', {}, 41, 'counts 40, and 41'],
   ['has no rate', { rates: [] }, 40, 'reached 0%'],
   ['reads a wrong metric', { body: BODY.replaceAll('"Duplicates"', '"Duplicate"') }, 40, 'counts 0'],
-  ['is missing', { body: '{"widgets":[]}' }, 40, 'lacks the widget "Dedup hits"'],
+  ['is not live', { body: BODY.replaceAll('"liveData":true', '"liveData":false') }, 40, 'does not show live data'],
+  ['has a wrong graph', { body: BODY.replace(/(duplicate rate.*?)"Duplicates"/, '$1"Duplicate"') }, 40, 'counts 0'],
+  ['is not in the first row', { body: BODY.replace('"y":0', '"y":6') }, 40, 'first row'],
+  ['is missing', { body: '{"widgets":[]}' }, 40, 'first row'],
 ])('fails if the widget of dedup hits %s', async (_, differences, expected, problem) => {
   await expect(checkDedupHits(monitoringOf(differences), expected)).rejects.toThrow(problem);
 });
