@@ -178,15 +178,28 @@ describe('HistoryBacklog', () => {
     expect(fires('HistoryBacklog')).toBe(false);
   });
 
-  it('fires while a backlog drains so slowly that its oldest write stays over 15 minutes old', async () => {
+  it('fires once a backlog has drained slowly for 15 minutes', async () => {
     const { queues, clock } = await aHistory();
     const { pass, fires } = watch({ queues, clock });
     const ids = Array.from({ length: 40 }, () => queues.put(HISTORY_QUEUE, '{}'));
     const finishOne = () => queues.delete(HISTORY_QUEUE, ids.shift() ?? '');
 
-    await pass(25 * MINUTE, MINUTE, finishOne);
+    await pass(10 * MINUTE, MINUTE, finishOne);
     expect(fires('HistoryBacklog')).toBe(false);
-    await pass(MINUTE, MINUTE, finishOne);
+    await pass(5 * MINUTE, MINUTE, finishOne);
+    expect(fires('HistoryBacklog')).toBe(true);
+  });
+
+  it('fires while a throttled table accepts one of 400 retried writes a minute', async () => {
+    const { queues, clock } = await aHistory();
+    const { pass, fires } = watch({ queues, clock });
+    const ids = Array.from({ length: 400 }, () => queues.put(HISTORY_QUEUE, '{}'));
+
+    await pass(HALF_HOUR, MINUTE, () => {
+      for (const _ of ids) queues.receive(HISTORY_QUEUE, MINUTE);
+      queues.delete(HISTORY_QUEUE, ids.shift() ?? '');
+    });
+
     expect(fires('HistoryBacklog')).toBe(true);
   });
 
