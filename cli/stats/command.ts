@@ -15,7 +15,7 @@ import { readBacklog } from '../records/waiting.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
 import { backlogAsText, explainParked, SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
-import { readStats } from './stats.ts';
+import { metricValue, readStats } from './stats.ts';
 
 interface StatsOptions extends TargetOptions {
   readonly last: DurationMs;
@@ -93,6 +93,10 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
     return EXIT.done;
   }
   for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);
+  if (!deployment.isLocal && metricValue(total.stats, METRICS.duplicates) === 0)
+    terminal.print(
+      'A dedup hit can take about two minutes to appear in CloudWatch. If you expect one, try again then.',
+    );
   if (waiting !== null) for (const line of ['', ...backlogAsText(waiting, clock.now())]) terminal.print(line);
   if (parked !== null) for (const line of describeParked(parked)) terminal.print(line);
   if (held !== null) for (const line of describeHeld(held)) terminal.print(`Held: ${line}`);

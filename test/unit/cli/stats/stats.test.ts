@@ -31,6 +31,19 @@ function anOperatorWith(points: Record<string, Record<string, number[]>>) {
 
 describe('stats', () => {
   it.each([
+    [0, 'AWS', true],
+    [1, 'AWS', false],
+    [0, 'the emulator', false],
+  ])('with %i dedup hits on %s, mentions the delay of metrics: %s', async (hits, place, isMentioned) => {
+    scene.points.set('Duplicates', [hits]);
+    Object.assign(scene.deployment, { isLocal: place !== 'AWS' });
+
+    const { printed } = await run();
+
+    expect(printed.some((line) => line.includes('about two minutes'))).toBe(isMentioned);
+  });
+
+  it.each([
     [1, 3, true],
     [1, 0, true],
     [3, 3, false],
