@@ -19,7 +19,7 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
   const entry = findEntry(job.entry);
   const pinned = pinModules(job.bundling.nodeModules ?? [], dirname(entry));
 
-  const { declarations, mainFields, warning } = await probeEntry(esbuild, job);
+  const { declarations, mainFields, warnings: loadWarnings } = await probeEntry(esbuild, job);
 
   const withUserCode: FunctionName[] = ['receive', 'work'];
   if (declarations.consumer) withUserCode.push('consume');
@@ -44,10 +44,7 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
     .filter((path) => !/^[a-z-]{2,}:/.test(path))
     .map((path) => resolve(path))
     .filter((path) => dirname(path) !== job.runtime);
-  const warnings = {
-    ...frameworkWarnings(application.metafile),
-    ...(warning !== undefined && { 'load-check': warning }),
-  };
+  const warnings = { ...frameworkWarnings(application.metafile), ...loadWarnings };
   return { bundles: job.outdir, declarations, codeHash, entry, inputs, warnings };
 }
 

@@ -16,6 +16,8 @@ const TIMEOUT_SECONDS = 30;
 export interface LoadFailure {
   /** The original error. */
   readonly problem: string;
+  /** Where it was thrown, as `file:line:column`. */
+  readonly position: string | undefined;
   /** The error with its position and the fix. */
   readonly explanation: string;
   /** Whether it would fail in Lambda too, as an invalid source or a missing package does. */
@@ -25,30 +27,37 @@ export interface LoadFailure {
 /**
  * Runs the `describe` bundle and returns what the entry declares. It runs in an empty folder, away from the app's
  * `node_modules`, so that a bundle which cannot load in Lambda does not load here either.
+ *
+ * @param hidden The variables of this process that the entry does not inherit.
  */
-export function loadEntry(job: BundleJob, built: Built): EntryDescription | LoadFailure {
+export function loadEntry(
+  job: BundleJob,
+  built: Built,
+  hidden: readonly string[] = [],
+): EntryDescription | LoadFailure {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-load-'));
   try {
     writeFunction(job, built, 'describe', folder);
-    const result = run(job, folder);
+    const result = run(job, folder, hidden);
     if (!('problem' in result)) return result;
     const { problem, frames } = result;
     const isCertain =
       frames === undefined || [MISSING_PACKAGE, REQUIRES_ESM, UNDECLARED_ESM].some((kind) => kind.test(problem));
-    return { problem, explanation: `${job.entry} ${explain(job, result)}`, isCertain };
+    const { position } = locate(frames ?? []);
+    return { problem, position, explanation: `${job.entry} ${explain(job, result)}`, isCertain };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function run({ environment }: BundleJob, folder: string): EntryDescription | EntryProblem {
+function run({ environment }: BundleJob, folder: string, hidden: readonly string[]): EntryDescription | EntryProblem {
   const literals = Object.entries(environment).flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
   const flags = lambdaNodeFlags(environment['NODE_OPTIONS'] ?? '');
   const { output, stderr, error, status, signal } = spawnSync(process.execPath, [...flags, 'index.mjs'], {
     cwd: folder,
     // NODE_OPTIONS may preload a layer's files, and pnpm points NODE_PATH at the app's packages.
     env: {
-      ...process.env,
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !hidden.includes(name))),
       ...Object.fromEntries(literals),
       NODE_OPTIONS: '',
       NODE_PATH: '',
@@ -74,14 +83,19 @@ function run({ environment }: BundleJob, folder: string): EntryDescription | Ent
   return { problem: `cannot be loaded: ${reason.trim()}`, frames: [] };
 }
 
-function explain(job: BundleJob, { problem, frames }: EntryProblem): string {
-  if (frames === undefined) return problem;
+function locate(frames: readonly string[]): Readonly<Record<'position' | 'library', string | undefined>> {
   const positions = frames.filter((frame) => !/^[a-z-]{2,}:/.test(frame) && packageAt(frame) !== 'oncehook');
   const own = positions.findIndex((frame) => packageAt(frame) === undefined);
   const position = positions[own] ?? positions[0];
   // Name the outermost package in the stack trace, which is the one that the application imports. Deeper frames can
   // belong to its helpers, such as `bindings`.
   const library = packageAt(positions.at(own === -1 ? -1 : Math.max(own - 1, 0)) ?? '');
+  return { position, library };
+}
+
+function explain(job: BundleJob, { problem, frames }: EntryProblem): string {
+  if (frames === undefined) return problem;
+  const { position, library } = locate(frames);
   const [headline, ...details] = problem
     .replace(/\nRequire stack:(\n- .*)+/, '')
     .trim()

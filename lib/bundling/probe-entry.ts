@@ -1,10 +1,12 @@
-import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { buildFunctions } from './build-functions.ts';
-import type { BundleJob } from './job.ts';
+import type { BundledFunctions, BundleJob } from './job.ts';
 import { type LoadFailure, loadEntry } from './load-entry.ts';
 import { packageAt } from './packages.ts';
 import type { Built, Esbuild } from './run-esbuild.ts';
+import { shellWarnings } from './shell-variables.ts';
+
+type LoadedEntry = Pick<BundledFunctions, 'declarations' | 'warnings'>;
 
 const MODULE_FIRST = ['module', 'main'];
 const MAIN_FIRST = ['main', 'module'];
@@ -20,7 +22,7 @@ const MAIN_FIRST = ['main', 'module'];
 export async function probeEntry(
   esbuild: Esbuild,
   job: BundleJob,
-): Promise<{ readonly declarations: EntryDescription; readonly mainFields: string[]; readonly warning?: string }> {
+): Promise<LoadedEntry & { readonly mainFields: string[] }> {
   const build = (mainFields: string[]) =>
     buildFunctions(esbuild, { ...job, target: 'host' }, ['describe'], {
       mainFields,
@@ -40,7 +42,8 @@ export async function probeEntry(
   for (const mainFields of orders) {
     const bundle = mainFields === MODULE_FIRST ? built : await build(mainFields);
     const result = loadEntry(job, bundle);
-    if (!('problem' in result)) return { declarations: result, mainFields };
+    if (!('problem' in result))
+      return { declarations: result, mainFields, warnings: shellWarnings(job, bundle, result) };
     failed.push({ mainFields, bundle, failure: result });
   }
   for (const { mainFields, bundle, failure } of failed) {
@@ -55,11 +58,7 @@ export async function probeEntry(
  * Lambda, such as reading Lambda's CA bundle. The first retry omits the variables that hold absolute paths, and the
  * second omits all variables.
  */
-function loadWithFewerVariables(
-  job: BundleJob,
-  bundle: Built,
-  { problem }: LoadFailure,
-): { readonly declarations: EntryDescription; readonly warning: string } | undefined {
+function loadWithFewerVariables(job: BundleJob, bundle: Built, { problem }: LoadFailure): LoadedEntry | undefined {
   const all = Object.keys(job.environment).filter((name) => job.environment[name] !== null && name !== 'NODE_OPTIONS');
   const paths = all.filter((name) => job.environment[name]?.startsWith('/'));
   for (const omitted of paths.length < all.length ? [paths, all] : [all]) {
@@ -70,7 +69,8 @@ function loadWithFewerVariables(
     const warning =
       `Synthesis read the sources of ${job.entry} without ${omitted.join(', ')}. With the full environment, it ${problem}\n` +
       'If that also happens in Lambda, every delivery fails. If the code works only in Lambda, run it on first use instead of at import.';
-    return { declarations, warning };
+    const warnings = { 'load-check': warning, ...shellWarnings({ ...job, environment }, bundle, declarations) };
+    return { declarations, warnings };
   }
   return undefined;
 }

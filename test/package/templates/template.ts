@@ -6,6 +6,7 @@ import { root } from '../../unit/docs/pages.ts';
 import { seedModules } from '../seed-modules.ts';
 import { projectEnvironment as env, shell } from '../shell.ts';
 import { startCommand } from '../start-command.ts';
+import { expectNoShellWarning } from './test-stage.ts';
 
 interface Template {
   /** The flags of `init`. */
@@ -59,6 +60,7 @@ export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }
 
     await synthesize();
 
+    expectNoShellWarning(join(parent, 'live'));
     const template = read(`../live/${stack}-live.template.json`);
     expect(template).toContain('"Endpoint": "on-call@example.com"');
     expect(template).toContain('"STAGE": "live"');
