@@ -31,6 +31,11 @@ export function addInitCommand(program: Command, context: Context, end: (code: E
         );
         for (const line of nextSteps(folder, template)) context.terminal.print(line);
         for (const note of template.notes ?? []) context.terminal.note(`note: ${note}`);
+        if (process.platform === 'win32') {
+          context.terminal.note(
+            'The local emulator does not run on Windows. Open the project in WSL, and run these commands there: https://learn.microsoft.com/windows/wsl/install',
+          );
+        }
         if (!process.features.typescript) {
           context.terminal.note(
             `The project needs Node 22.18 or later, but this is ${process.version}. Upgrade Node first.`,
