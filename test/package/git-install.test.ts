@@ -16,7 +16,7 @@ const run = (command: string) => execSync(command, { ...inApp, encoding: 'utf8' 
 beforeAll(() => {
   const commit = execSync('git rev-parse HEAD', { cwd: root, encoding: 'utf8' }).trim();
   const { devDependencies: versions } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  const libraries = ['aws-cdk-lib', 'constructs', 'esbuild', 'typescript', '@types/node'];
+  const libraries = ['aws-cdk-lib', 'constructs', 'esbuild', 'stripe', 'typescript', '@types/node'];
   const dependencies = Object.fromEntries(libraries.map((name) => [name, versions[name]]));
   cpSync(join(root, 'cli/init/project'), app, { recursive: true, filter: (path) => !path.endsWith('project/test') });
   writeFileSync(join(app, 'package.json'), JSON.stringify({ type: 'module', dependencies }));

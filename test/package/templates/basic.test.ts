@@ -27,7 +27,29 @@ it('lints without loading the types of the CDK, and finds a floating promise', a
   expect(await run('npx tsc -p lambda --listFilesOnly')).not.toContain('aws-cdk-lib');
 });
 
+it('lints a nested array of promises, a promise in a name and an unbound method', async () => {
+  addFile(
+    'lambda/mistakes.ts',
+    `const find = async (id: string) => id;
+    await Promise.all([['a'].map(find)]);
+    export const name = \`order:\${find('a')}\`;
+    class Billing { bonus = 50; async onPaid() { return this.bonus; } }
+    export const on = { paid: new Billing().onPaid };`,
+  );
+
+  const output = await run('npm run lint').then(() => 'passed', String);
+
+  for (const rule of ['await-thenable', 'no-base-to-string', 'unbound-method']) expect(output).toContain(rule);
+});
+
 const [APP, ENTRY] = ['bin/app.ts', 'lambda/webhooks.ts'];
+
+it('fails its tests for a misspelled event type, and for a handler of another type', async () => {
+  addFile('lambda/misspelled.ts', read(ENTRY).replace('on: {', "$& 'charge.refund': async () => {},"));
+  addFile('lambda/mistyped.ts', read(ENTRY).replace('invoice.paid', 'charge.dispute.created'));
+
+  await expect(run('npm test')).rejects.toThrow(/misspelled\.ts.*charge\.refund.*mistyped\.ts/s);
+});
 
 /** Runs the project's tests of its deployment after these replacements, and returns their output. */
 function testAfter(...edits: readonly (readonly [file: string, from: string, to: string])[]): Promise<string> {
