@@ -3,7 +3,7 @@ import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../core/handler/sql-hand
 import { isDelivered, type PostResult } from '../core/ports.ts';
 import { type EpochMs, hours, milliseconds, seconds } from '../core/time.ts';
 import { readRetryAfter } from '../deliver/next-attempt.ts';
-import { encodeResult } from '../process/handler/unit-of-work.ts';
+import { encodeResult } from '../process/handler/handler-result.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../process/verdict.ts';
 import { explainFailure, explainUnconfirmed, forwardFailed, type RouteNames } from './explain-failure.ts';
 import { firewallOf, markOf } from './response-origin.ts';

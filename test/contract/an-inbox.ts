@@ -4,7 +4,7 @@ import type { TransactWriteItem } from '../../lambda/core/handler/handler.ts';
 import type { Claim, WantedClaim } from '../../lambda/core/inbox/claim.ts';
 import type { CommitRequest, EncodedWrite } from '../../lambda/core/inbox/commit-request.ts';
 import { type EpochSeconds, plus } from '../../lambda/core/time.ts';
-import { encodeResult } from '../../lambda/process/handler/unit-of-work.ts';
+import { encodeResult } from '../../lambda/process/handler/handler-result.ts';
 import { encodeWrite } from '../../lambda/process/handler/write-input.ts';
 import { TABLES } from '../support/config.ts';
 import type { DynamoStage } from '../support/dynamodb-stage.ts';
