@@ -1,7 +1,7 @@
 /** Follows the cutover of an existing application, its rollback and its recoveries. Each invoice is worth 100. */
 import Stripe from 'stripe';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { hours } from '../../lambda/core/time.ts';
+import { epochMs, hours, toIso } from '../../lambda/core/time.ts';
 import { defineSources, forward, stripe } from '../../lambda/oncehook.ts';
 import { startRoute } from '../support/route-server.ts';
 import { blocksOf } from '../unit/docs/pages.ts';
@@ -9,7 +9,8 @@ import { aHistory } from '../unit/history/a-history.ts';
 import { aStripeAccount } from '../unit/history/a-stripe-account.ts';
 import { useServers } from './support/conformance.ts';
 import { resetDatabase, runSql } from './support/fixture.ts';
-import { sampleWith, writeProject } from './support/guide.ts';
+import { writeProject } from './support/guide.ts';
+import { listLostCommits } from './support/lost-commits.ts';
 import { urlOf } from './support/servers.ts';
 
 const servers = useServers();
@@ -161,6 +162,8 @@ describe.each([ADDS, LEDGER])('with %s', (kind) => {
     const app = await anApplication(kind, ['kept', 'lost']);
     const h = await aReceiver(app.url);
     app.deploy({});
+    h.clock.set(epochMs(Date.now()));
+    const start = toIso(h.clock.now());
     for (const id of ['kept', 'lost']) await h.send(id);
     for (const undo of [
       "update accounts set balance = 0 where id = 'lost'",
@@ -169,8 +172,8 @@ describe.each([ADDS, LEDGER])('with %s', (kind) => {
     ])
       await runSql(servers(), undo);
 
-    for (const id of ['kept', 'lost', 'kept', 'lost']) {
-      if ((await runSql(servers(), sampleWith('select key').replaceAll('evt_1PqZ', id))).length === 0)
+    for (let round = 0; round < 2; round += 1) {
+      for (const { id } of (await listLostCommits(h.stage, urlOf(servers().port), start)).lost)
         await h.run(`events replay stripe ${id} --reason restore --yes`).then(h.settle);
     }
 

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { defineSources, standardWebhooks } from '../../lambda/oncehook.ts';
 import * as entry from '../../lambda/postgres.ts';
 import { useServers } from './support/conformance.ts';
-import { clearRow, createGate, resetDatabase, runSql, withFixture } from './support/fixture.ts';
+import { createGate, resetDatabase, runSql, withFixture } from './support/fixture.ts';
 import { sampleWith, writeProject } from './support/guide.ts';
 import { PG } from './support/libraries.ts';
 import { createPipeline } from './support/pipeline.ts';
@@ -96,7 +96,6 @@ async function startReceiver() {
     db.consumer<string>(async ({ payload }, work) => PG.credit(work.tx, 'consumer', 1).then(() => ({ payload }))),
   );
   return {
-    stage: pipeline.stage,
     async deliver(id: string): Promise<void> {
       await pipeline.deliver('stripe', id, { type: 'paid' });
       pipeline.advance(1000);
@@ -104,20 +103,6 @@ async function startReceiver() {
     },
   };
 }
-
-it("the guide's restore procedure reapplies the handler's and the consumer's writes", async () => {
-  const { stage, deliver } = await startReceiver();
-  await deliver('evt_1PqZ');
-  expect(await sql(sampleWith('select key'))).toHaveLength(2);
-  await resetDatabase(servers());
-  expect(await sql(sampleWith('select key'))).toEqual([]);
-
-  for (const [, source, id] of sampleWith('--reason restore').matchAll(/(?:clear|replay) (\S+) '?([^' ]+)/g))
-    await clearRow(stage, `${source}#${id}`);
-  await deliver('evt_1PqZ');
-
-  expect(await sql('select balance from accounts')).toEqual([{ balance: 1 }, { balance: 1 }]);
-});
 
 it("the guide's erasure statement removes the messages and results of only one event", async () => {
   const { deliver } = await startReceiver();

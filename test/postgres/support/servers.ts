@@ -15,6 +15,8 @@ export interface Servers {
   /** Stops PostgreSQL without a checkpoint, as a crash would. */
   crash(): Promise<void>;
   start(role?: 'primary' | 'standby'): Promise<void>;
+  /** Starts an asynchronous streaming replica, and returns its port. `close` stops it too. */
+  startReplica(): Promise<number>;
   close(): Promise<void>;
 }
 
@@ -83,7 +85,6 @@ export async function startServers(
   }
   const port = await freePort();
   const settings = [
-    `port=${port}`,
     'listen_addresses=127.0.0.1',
     'unix_socket_directories=',
     `fsync=${isDurable}`,
@@ -91,9 +92,14 @@ export async function startServers(
     'deadlock_timeout=50',
     'max_connections=200',
   ];
-  const launchPostgres = () =>
-    launch('postgres', ['-D', 'data', ...settings.flatMap((setting) => ['-c', setting])], /ready to accept/);
+  const launchPostgres = (folder = 'data', on = port) =>
+    launch(
+      'postgres',
+      ['-D', folder, '-p', String(on), ...settings.flatMap((setting) => ['-c', setting])],
+      /ready to accept/,
+    );
   let postgres = await launchPostgres();
+  let replica: ChildProcess | undefined;
 
   const poolerPort = await freePort();
   write('users', ['app', 'reader', 'limited'].map((user) => `"${user}" "${PASSWORD}"\n`).join(''));
@@ -122,8 +128,15 @@ server_round_robin = 1
       else rmSync(join(cwd, 'data/standby.signal'), { force: true });
       postgres = await launchPostgres();
     },
+    async startReplica() {
+      const flags = '-D replica --write-recovery-conf --checkpoint fast --no-sync'.split(' ');
+      execFileSync(program('pg_basebackup'), [...flags, '-d', urlOf(port)], options);
+      const replicaPort = await freePort();
+      replica = await launchPostgres('replica', replicaPort);
+      return replicaPort;
+    },
     async close() {
-      await Promise.all([stop(pooler, 'SIGKILL'), stop(postgres, 'SIGQUIT')]);
+      await Promise.all([stop(pooler, 'SIGKILL'), stop(postgres, 'SIGQUIT'), replica && stop(replica, 'SIGQUIT')]);
       rmSync(cwd, { recursive: true });
     },
   };

@@ -7,10 +7,7 @@ import {
   type Consumer,
   defineSources,
   type Handler,
-  type Hooks,
   onceConsumer,
-  Permanent,
-  RetryLater,
   stripe,
   type Work,
 } from '../../../lambda/oncehook.ts';
@@ -41,9 +38,6 @@ export async function aCheckout(consumer: Consumer) {
     const [command = '', ...rest] = words.map((word) => word.replaceAll("'", ''));
     return m.run(command, ...rest, '--yes');
   }
-  let only: readonly string[] | undefined;
-  const around: Hooks['around'] = ({ id }, next) =>
-    only?.includes(id) === false ? Promise.reject(new RetryLater(60, 'restoring')) : next();
   async function follow(line: string): Promise<readonly string[]> {
     const { code, notes, printed } = await attempt(line);
     expect(code, `${line}\n${notes}`).toBe(0);
@@ -53,20 +47,10 @@ export async function aCheckout(consumer: Consumer) {
     ...m,
     attempt,
     follow,
-    /** Makes all other events wait, as during a restore. Without IDs, all events run again. */
-    runOnly(ids?: readonly string[]): void {
-      only = ids;
-    },
-    deployHandler(
-      release: string,
-      handler: Handler | undefined,
-      repair: Handler = sendReceipt,
-      process: 'inline' | 'queued' = 'inline',
-      otherRepairs: Record<string, Record<string, Handler>> = {},
-    ): void {
-      const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair }, ...otherRepairs };
+    deployHandler(release: string, handler: Handler | undefined, repair: Handler = sendReceipt): void {
+      const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair } };
       const on = { 'customer.created': async () => {}, ...(handler && { [TYPE]: handler }) };
-      m.deploySources(defineSources({ stripe: { provider: stripe(), process, on, repairs } }, { around }));
+      m.deploySources(defineSources({ stripe: { provider: stripe(), on, repairs } }));
       m.release(release);
     },
     async buy(...ids: readonly string[]): Promise<void> {
@@ -116,10 +100,8 @@ async function codeOf(kind: (typeof HANDLERS)[number]): Promise<{ handler: Handl
 /** The shop in DynamoDB. Its ledger is that of `stripe-credits`. */
 export async function aCreditShop(kind: (typeof HANDLERS)[number]) {
   const { handler, repair } = await codeOf(kind);
-  const stoppedMessages = new Set<string>();
   const m = await aCheckout(
-    onceConsumer<{ accountId: string }>(async ({ id, payload }, work) => {
-      if (stoppedMessages.has(id)) throw new Permanent('stopped');
+    onceConsumer<{ accountId: string }>(async ({ payload }, work) => {
       add(work, payload.accountId, 'receipts', 1);
     }),
   );
@@ -139,7 +121,6 @@ export async function aCreditShop(kind: (typeof HANDLERS)[number]) {
     ...m,
     handler,
     repair,
-    stoppedMessages,
     /** A bad release's handler, which grants ten times the credits. */
     tenfold: ((event, work) => {
       const object = { ...sessionOf(event), metadata: { credits: '5000' } };

@@ -21,6 +21,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/guides/tutorial.md diff': 'test/deploy/tutorial.test.ts',
   'docs/reference/route-protocol.md json': 'test/postgres/route-protocol.test.ts',
   'docs/reference/route-protocol.md sql': 'test/postgres/route-protocol.test.ts',
+  'docs/operations/data.md js': 'test/unit/docs/dynamodb-recovery.test.ts',
   'docs/operations/data.md sql': 'test/postgres/support/guide.ts',
   'docs/reference/database-clients.md js': 'test/postgres/ambient/reference.test.ts',
   'docs/reference/database-clients.md prisma': 'test/postgres/versions/bundles.test.ts',
