@@ -25,6 +25,7 @@ const PACKAGE = {
   exports: {
     '.': './source/lambda/oncehook.ts',
     './postgres': './source/lambda/postgres.ts',
+    './testing': './source/lambda/testing.ts',
     './cdk': './source/lib/oncehook.ts',
   },
 };
