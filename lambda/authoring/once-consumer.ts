@@ -77,7 +77,7 @@ const OPTIONS = {
  *
  * @param handle Receives the messages of every topic. Pass a map instead to have a handler for each topic.
  * @example
- * export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20), strict: true });
+ * export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20), strictLevel: 2 });
  * @throws UserError if a handler is not a function or an option is invalid.
  */
 export function onceConsumer<Payload = JsonValue>(

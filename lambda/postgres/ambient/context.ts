@@ -143,7 +143,17 @@ export const sendAmbient = <Tx, T>(
   context: Context<Tx> | undefined,
   query: Query<Tx, T>,
   outside: () => T | PromiseLike<T>,
-): Promise<T> => dispatch(context, (at) => sendAlone(at, query), outside);
+): Promise<T> => dispatch(context, (at) => traced(sendAlone(at, query)), outside);
+
+/** Queries wait in a queue, so a driver's error lacks the caller's line. The asynchronous stack here still has it. */
+export async function traced<T>(sending: Promise<T>): Promise<T> {
+  try {
+    return await sending;
+  } catch (error) {
+    handlerScope()?.effects?.traceFailure?.(error);
+    throw error;
+  }
+}
 
 /**
  * Runs a query in its own savepoint. It warns if an enclosing nested transaction rolls back the query's write, because
@@ -173,7 +183,7 @@ export async function sendBound<Tx, T>(context: Context<Tx>, query: Query<Tx, T>
     return send(context, query);
   }
   const at = resolveBound(context);
-  return savepoints.runIn(at.level, () => send(at, query));
+  return traced(savepoints.runIn(at.level, () => send(at, query)));
 }
 
 const usedAfterEnd = (): Error =>

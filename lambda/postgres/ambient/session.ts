@@ -1,7 +1,7 @@
 import { UserError } from '../../core/user-error.ts';
 import { currentOutside, handlerScope } from '../transaction/scope.ts';
 import { commandOf, statementsOf } from '../transaction/sql-text.ts';
-import { type Context, dispatch, sendAmbient, sendBound, type TextQuery } from './context.ts';
+import { type Context, dispatch, sendAmbient, sendBound, type TextQuery, traced } from './context.ts';
 import type { Level } from './savepoints.ts';
 
 /** Stands in for a connection that a handler checks out. `BEGIN`, `COMMIT` and `ROLLBACK` become a nested transaction. */
@@ -83,7 +83,7 @@ export function createSession<Tx, Result>(
       const real = isReleased ? () => sendAfterRelease(query) : outside;
       const sent = last.then(() => send(query, real));
       last = sent.catch(() => {});
-      return sent;
+      return traced(sent);
     },
     async release() {
       isReleased = true;

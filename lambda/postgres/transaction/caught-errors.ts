@@ -5,6 +5,7 @@
  * data. After a server fault, a handler that catches every error would commit without a write that a retry could have
  * made.
  */
+import { Permanent } from '../../core/handler/handler-errors.ts';
 import { isAborted, sqlStateOf } from './errors.ts';
 
 /** Correct programs catch a unique violation, which means that their row already exists. */
@@ -71,4 +72,14 @@ export function identifyError(error: unknown): string {
   const state = sqlStateOf(error);
   const { name = 'an unknown error', code } = Object(error);
   return state === '' ? String(/^P\d{4}$/.test(code) ? code : name) : `SQLSTATE ${state}`;
+}
+
+/** Builds the stop for a caught error, with its frames but not its message. Either stack may have the handler's line. */
+export function stopFor(error: unknown, awaitedAt: Error | undefined): Error {
+  const stop = new Permanent(
+    `The handler caught ${identifyError(error)} and continued. Rethrow it, or set a savepoint on work.tx before a query that may fail. Then redrive. Writes outside the transaction repeat.`,
+  );
+  const { stack = '', message } = Object(error);
+  const frames = `${awaitedAt?.stack}\n${String(stack).replace(message, '')}`.match(/^ {4}at .+/gm) ?? [];
+  return Object.assign(stop, { stack: [String(stop), ...frames].join('\n') });
 }

@@ -79,6 +79,10 @@ export function createReads({ reader, reservedTables, retry }: ReadDeps): Reads 
   };
 }
 
+/** The values of a query's key condition, without those of its filter. */
+export const keyOfQuery = (input: QueryInput | undefined): unknown =>
+  input?.KeyConditionExpression?.match(/:\w+/g)?.map((name) => input.ExpressionAttributeValues?.[name]);
+
 function toTarget(table: string, { Key, attributes }: GetInput): ReadTarget {
   if (typeof Key !== 'object' || Key === null || Object.keys(Key).length === 0) {
     throw invalidWork(`work.get on ${table}: Key is missing`);

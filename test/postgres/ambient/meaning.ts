@@ -5,6 +5,7 @@ import { createGate, runSql } from '../support/fixture.ts';
 import { type Servers, urlOf } from '../support/servers.ts';
 import { anApplication, caught } from './application.ts';
 import type { SharedClient } from './clients.ts';
+import { describeStrictLevel } from './strict-level.ts';
 
 /** A statement that fails with `state`. */
 export const raising = (state: string): string => `do $$ begin raise sqlstate '${state}'; end $$`;
@@ -19,6 +20,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
   const count = async (from: string) => (await runSql(servers(), `select count(*)::int from ${from}`))[0]?.['count'];
   const ADVISORY_LOCKS = "pg_locks where locktype = 'advisory'";
 
+  describeStrictLevel(servers, library);
   describe(`a route on ambient ${library.name}`, () => {
     it('commits, warns or rolls back, depending on which SQL error the route catches', async () => {
       const app = await anApplication(servers(), library);

@@ -4,6 +4,7 @@ import { sqlStateOf, toUnavailable } from '../../../lambda/postgres/transaction/
 import * as entry from '../../../lambda/postgres.ts';
 import { anApplication, caught } from '../ambient/application.ts';
 import { describeMeaning, describePrismaMeaning } from '../ambient/meaning.ts';
+import { describeStrictLevel } from '../ambient/strict-level.ts';
 import { COMMIT_CASES } from '../cases/commit.ts';
 import { CONNECTION_CASES } from '../cases/connections.ts';
 import { FAILURE_CASES } from '../cases/failures.ts';
@@ -129,6 +130,7 @@ it("Prisma 6 with read replicas reads the event's own writes, and rolls back tho
 });
 
 describeMeaning(servers, PRISMA_5);
+describeStrictLevel(servers, PRISMA_6);
 for (const build of [PRISMA_5, PRISMA_6]) describePrismaMeaning(servers, build);
 
 // Build these errors from Prisma's error reference, because only the native engine, which these tests do not run, opens

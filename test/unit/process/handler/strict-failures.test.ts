@@ -1,0 +1,193 @@
+/** What `strictLevel: 2` does after a failed call, and how a stopped event is recovered. */
+import { describe, expect, it } from 'vitest';
+import { describeFailure } from '../../../../lambda/core/failure.ts';
+import {
+  defineSources,
+  type Handler,
+  onceConsumer,
+  RetryLater,
+  stripe,
+  verbatim,
+  type Work,
+} from '../../../../lambda/oncehook.ts';
+import { attempt, attemptMessage } from '../../../../lambda/testing.ts';
+import { TABLES } from '../../../support/config.ts';
+import { createMemoryStage } from '../../../support/dynamodb-stage.ts';
+import { anEvent } from '../../../support/events.ts';
+import { createProtocol, sdkError } from '../../../support/protocol.ts';
+import { captureWarnings, EVENT, put, receiverOf } from './a-receiver.ts';
+
+const LEVEL = { strictLevel: 2 };
+const fail = () => Promise.reject(new Error('timed out'));
+const swallow = async (_input: unknown, work: Pick<Work, 'step'>) => work.step('pay', fail).catch(() => {});
+const add = (id: string, amount = 100) => ({
+  Update: {
+    TableName: 'accounts',
+    Key: { id },
+    UpdateExpression: 'ADD balance :n',
+    ExpressionAttributeValues: { ':n': amount },
+  },
+});
+
+describe('after a step has failed', () => {
+  it('parks with the line, the cause and the whole advice, even for a long step name', async () => {
+    const { outcome, error } = await attempt(
+      (_event, work) => work.step('p'.repeat(100), fail).catch(() => {}),
+      { body: {} },
+      LEVEL,
+    );
+
+    expect(outcome).toBe('permanent');
+    expect(describeFailure(error, (stack) => stack)).toMatchObject({
+      message: expect.stringMatching(/definite refusal, by its code.*409 and 5xx.*Emit optional.*outside work repeat$/),
+      location: expect.stringContaining('strict-failures.test.ts'),
+      causes: [{ message: 'timed out' }],
+    });
+  });
+
+  it.each<[string, string, (work: Work) => Promise<unknown>]>([
+    ['starts a fallback step', 'permanent', (work) => work.step('a', fail).catch(() => work.step('b', async () => 1))],
+    [
+      'starts a step in finally',
+      'permanent',
+      (work) => work.step('a', fail).finally(() => work.step('b', async () => 1)),
+    ],
+    ['settles all steps', 'permanent', (work) => Promise.allSettled([work.step('a', fail)]).then(() => {})],
+    ['rethrows', 'failed', (work) => work.step('a', fail).catch(fail)],
+    ['returns a 500', 'failed', (work) => work.step('a', fail).catch(() => ({ statusCode: 500 }))],
+    [
+      'swallows RetryLater',
+      'retry-later',
+      (work) => work.step('a', () => Promise.reject(new RetryLater(5, 'busy'))).catch(() => {}),
+    ],
+  ])('a handler that %s ends as %s, and runs no further step', async (_title, outcome, use) => {
+    const attempted = await attempt(async (_event, work) => Object(await use(work)), { body: {} }, LEVEL);
+
+    expect([attempted.outcome, attempted.steps]).toEqual([outcome, {}]);
+  });
+
+  it('commits under strict alone', async () => {
+    expect(await attempt(swallow, { body: {} }, { strict: true })).toMatchObject({ outcome: 'committed' });
+  });
+
+  it('parks a message only if its consumer has the level', async () => {
+    const emit: Handler = async (_event, work) => work.emit('paid', {});
+    for (const options of [LEVEL, {}]) {
+      const consumer = onceConsumer(swallow, options);
+      const receiver = await receiverOf(emit, LEVEL, { consumer });
+      await receiver.send('shop', EVENT);
+      await receiver.drain();
+
+      const { outcome } = await attemptMessage(consumer, { payload: {} });
+      expect([receiver.parked.length, outcome]).toEqual(options === LEVEL ? [1, 'permanent'] : [0, 'committed']);
+    }
+  });
+});
+
+it.each([
+  ['card_declined', 'committed', { card: 'declined', wallet: 'paid' }],
+  ['conflict', 'failed', {}],
+])('a step that catches only a refusal, and meets %s, ends as %s', async (code, outcome, steps) => {
+  const charge = () => Promise.reject(Object.assign(new Error(), { code }));
+  const handle: Handler = async (_event, work) => {
+    await work.step('card', () =>
+      charge().catch((error) => (error.code === 'card_declined' ? 'declined' : Promise.reject(error))),
+    );
+    await work.step('wallet', async () => 'paid');
+  };
+
+  const attempted = await attempt(handle, { body: {} }, LEVEL);
+
+  expect([attempted.outcome, attempted.steps]).toEqual([outcome, steps]);
+});
+
+it('retries an event whose failed read was swallowed', async () => {
+  const { stage, process } = createProtocol(await createMemoryStage());
+  const handle: Handler = async (_event, work) => {
+    await work.get({ TableName: TABLES.accounts, Key: { accountId: 'a' }, attributes: [] }).catch(() => {});
+  };
+  const rule = { handle, ...LEVEL };
+  stage.intercept(({ name }) => (name === 'GetItemCommand' ? { before: sdkError('InternalServerError') } : undefined));
+
+  expect((await process(anEvent(), rule)).kind).toBe('failed');
+  stage.intercept(undefined);
+  expect((await process(anEvent(), rule)).kind).toBe('processed');
+});
+
+it.each(['step', 'key', 'name'])(
+  'after a mistake in a %s, a fix and a redrive give the exact balance',
+  async (given) => {
+    let mistake = given;
+    const receiver = await receiverOf(async ({ id }, work) => {
+      work.alsoOnce(`paid:${mistake === 'name' ? undefined : id[0]}`, { amount: 100 });
+      try {
+        await work.step('reserve', mistake === 'step' ? fail : async () => {});
+        work.write(add(`SELLER#${mistake === 'key' ? undefined : 'a'}`));
+      } catch {}
+    }, LEVEL);
+    for (const id of ['1', '2', '3', '1-twin']) await receiver.send('shop', { ...EVENT, id });
+    expect([receiver.parked.length, receiver.items('accounts')]).toEqual([4, []]);
+
+    mistake = 'none';
+    receiver.redrive();
+    await receiver.drain();
+
+    expect([receiver.parked, receiver.items('accounts')]).toEqual([[], [{ id: 'SELLER#a', balance: 300 }]]);
+  },
+);
+
+it.each([
+  ['parks', (_work: Work, text: string) => text, 1],
+  ['runs with verbatim', verbatim, 0],
+])('a repair that deletes a broken key %s', async (_title, allow, left) => {
+  const paid: Handler = async (_event, work) => work.write(put(verbatim(work, 'SELLER#undefined')));
+  const remove: Handler = async (_event, work) =>
+    work.write({ Delete: { TableName: 'accounts', Key: { id: allow(work, 'SELLER#undefined') } } });
+  const sources = defineSources(
+    { shop: { provider: stripe(), on: { paid }, repairs: { remove: { paid: remove } } } },
+    LEVEL,
+  );
+  const receiver = await receiverOf(paid, LEVEL, { sources });
+  await receiver.send('shop', EVENT);
+
+  await receiver.repair('remove', 'shop');
+  await receiver.drain();
+
+  expect([receiver.parked.length, receiver.items('accounts').length]).toEqual([left, left]);
+});
+
+describe('twins', () => {
+  async function sendTwins(handle: Handler) {
+    captureWarnings();
+    const receiver = await receiverOf(handle, LEVEL);
+    for (const id of ['first', 'twin']) await receiver.send('shop', { ...EVENT, id });
+    return receiver.outcomes.map(({ outcome }) => outcome);
+  }
+
+  it('are skipped after a decline that wrote nothing and gave no facts, as without the level', async () => {
+    const outcomes = await sendTwins(async ({ id }, work) => {
+      work.alsoOnce('withdrawal:1');
+      if (id === 'twin') work.write(add('a', -80));
+    });
+
+    expect(outcomes).toEqual(['processed', 'duplicate']);
+  });
+
+  it('are skipped under a name with an optional part that verbatim keeps', async () => {
+    const outcomes = await sendTwins(async (_event, work) => {
+      work.alsoOnce(`paid:${verbatim(work, String(undefined))}:1`);
+      work.write(add('a'));
+    });
+
+    expect(outcomes).toEqual(['processed', 'duplicate']);
+  });
+
+  it('are skipped, not parked, if the handler swallows the error that stops their step', async () => {
+    const outcomes = await sendTwins(async (_event, work) => {
+      work.alsoOnce('paid:1');
+      await work.step('pay', async () => {}).catch(() => {});
+    });
+
+    expect(outcomes).toEqual(['processed', 'duplicate']);
+  });
+});

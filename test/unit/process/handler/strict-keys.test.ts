@@ -1,0 +1,178 @@
+/** What `strictLevel: 2` refuses in the arguments of a call, and which correct programs it accepts. */
+import { describe, expect, it } from 'vitest';
+import { describeFailure, MAX_ERROR_CHARACTERS } from '../../../../lambda/core/failure.ts';
+import { defineSources, type Handler, onceConsumer, stripe, verbatim, type Work } from '../../../../lambda/oncehook.ts';
+import { attempt, attemptMessage } from '../../../../lambda/testing.ts';
+import { captureWarnings, EVENT, put, read, receiverOf } from './a-receiver.ts';
+
+const LEVEL = { strictLevel: 2 };
+const remove = (id: unknown) => ({ Delete: { TableName: 'accounts', Key: { id } } });
+const query = (id: string) => ({
+  TableName: 'accounts',
+  KeyConditionExpression: 'id = :id',
+  FilterExpression: 'note <> :note',
+  ExpressionAttributeValues: { ':id': id, ':note': 'NaN' },
+});
+const run = (use: (work: Work) => unknown, body: unknown = {}, options = {}) =>
+  attempt(async (_event, work) => void (await use(work)), { body }, { ...LEVEL, ...options });
+
+describe.each<[string, (work: Work, key: string) => unknown]>([
+  ['the key of a Put', (work, key) => work.write(put(key))],
+  ['the key of a Delete', (work, key) => work.write(remove(key))],
+  ['a low-level key', (work, key) => work.write(remove({ S: key }))],
+  ['the key of a read', (work, key) => work.get(read(key))],
+  ['the key of a query', (work, key) => work.query(query(key))],
+  ['an alsoOnce name', (work, key) => work.alsoOnce(key)],
+  ["a step's name", (work, key) => work.step(key, async () => {})],
+])('%s', (_title, use) => {
+  async function send(keyOf: (work: Work) => string, options: object = LEVEL, body = {}) {
+    captureWarnings();
+    let error: unknown;
+    const handle: Handler = async (_event, work) => {
+      work.write(put('other'));
+      await (async () => use(work, keyOf(work)))().catch(() => {});
+    };
+    const onOutcome = (_event: unknown, outcome: { error: unknown }) => (error = outcome.error);
+    const receiver = await receiverOf(handle, {
+      ...options,
+      onOutcome,
+      ignoreWarnings: ['rejected-work', 'suspect-name'],
+    });
+    const { outcome } = await receiver.send('shop', { ...EVENT, ...body });
+    return { outcome, receiver, error: describeFailure(error, (stack) => stack) };
+  }
+
+  it.each(['undefined', 'null', 'NaN', '[object Object]', '[object Promise]'])(
+    'parks for %s although the error is caught and ignored, and names the line but not the key',
+    async (word) => {
+      const { receiver, error } = await send(() => `private_${word}`);
+
+      expect([receiver.parked, receiver.items('accounts')]).toMatchObject([[{ reason: 'permanent' }], []]);
+      expect(error.message).toContain(`contains "${word}"`);
+      expect(error.message).toMatch(/never change it: use verbatim.*Writes outside work repeat$/);
+      expect(error.location).toContain('strict-keys.test.ts');
+      expect(JSON.stringify(error)).not.toContain('private');
+    },
+  );
+
+  it('commits without the level, with text from the event, and with verbatim', async () => {
+    const sent = [
+      await send(() => 'user:null', { strict: true }),
+      await send(() => 'user:null', LEVEL, { name: 'null' }),
+      await send((work) => `user:${verbatim(work, 'null')}`),
+    ];
+
+    expect(sent.map(({ outcome }) => outcome)).toEqual(['processed', 'processed', 'processed']);
+  });
+});
+
+describe('the word "null" in a key', () => {
+  const write = (work: Work) => work.write(remove('user#null'));
+
+  it.each([
+    ['committed', { from: 'Ann <null@example.com>' }],
+    ['committed', { name: 'Ann Null' }],
+    ['committed', { metadata: '{"login":"null"}' }],
+    ['committed', { users: [{ null: 1 }] }],
+    ['committed', Buffer.from('<login>null</login>')],
+    ['permanent', { login: null }],
+    ['permanent', { metadata: '{"login":null}' }],
+    ['permanent', { metadata: JSON.stringify({ logins: [null, null] }, undefined, 2) }],
+    ['permanent', { note: 'annulled, undefined' }],
+  ])('ends as %s for the body %j', async (outcome, body) => {
+    expect(await run(write, body)).toMatchObject({ outcome });
+  });
+
+  it("is allowed by a read, and by a step's new or recorded result", async () => {
+    const afterStep = (work: Work) => work.step('find', async () => ['null']).then(() => write(work));
+    const items = { accounts: [{ id: 'a', balance: new Set(['null']) }] };
+
+    const runs = [
+      await run((work) => work.get(read('a')).then(() => write(work)), {}, { items }),
+      await run(afterStep),
+      await run(afterStep, {}, { finishedSteps: { find: 'Null' } }),
+    ];
+
+    expect(runs.map(({ outcome }) => outcome)).toEqual(['committed', 'committed', 'committed']);
+  });
+
+  it.each<[string, string, (work: Work) => unknown]>([
+    ['permanent', 'verbatim of a missing value', (work) => work.write(remove(`a#${verbatim(work, null as never)}`))],
+    ['committed', 'verbatim of JSON', (work) => work.write(remove(verbatim(work, '["a",null]')))],
+    ['committed', 'bytes', (work) => work.write(remove(Buffer.from('null')))],
+    ['committed', "an attribute's name", (work) => work.get({ ...read('a'), Key: { id_or_null: 'a' } })],
+  ])('ends as %s in %s', async (outcome, _title, use) => {
+    expect(await run(use)).toMatchObject({ outcome });
+  });
+
+  it('is allowed in the name of a step that has already run', async () => {
+    const pay = (work: Work) => work.step('pay-null', async () => expect.unreachable());
+
+    expect(await run(pay, {}, { finishedSteps: { 'pay-null': 1 } })).toMatchObject({ outcome: 'committed' });
+  });
+});
+
+it.each([
+  ['order.resource', { order: { resource: () => 'sub:undefined', sequence: () => 1 } }],
+  ['the key of serialize', { serialize: () => 'customer:undefined' }],
+])('refuses a missing value in %s before the handler runs, and names the rule', async (of, rule) => {
+  const { outcome, error } = await attempt(
+    { ...rule, handle: () => expect.unreachable() },
+    { body: {}, type: 'paid' },
+    LEVEL,
+  );
+
+  expect([outcome, String(error)]).toEqual([
+    'permanent',
+    expect.stringMatching(`rule "paid".*${of} contains "undefined"`),
+  ]);
+});
+
+it.each([null, 'guests'])('accepts %j as the key of serialize', async (key) => {
+  const { outcome } = await attempt({ serialize: () => key, handle: async () => {} }, { body: {} }, LEVEL);
+
+  expect(outcome).toBe('committed');
+});
+
+describe.each<[string, (work: Work) => void]>([
+  ['every fact is undefined', (work) => work.alsoOnce('order:', { customer: undefined, amount: undefined })],
+  ['support Expected', (work) => work.write({ Put: Object({ ...put('a').Put, Expected: { id: { Exists: false } } }) })],
+  ['support AttributeUpdates', (work) => work.write({ Put: Object({ ...put('a').Put, AttributeUpdates: {} }) })],
+])('a call with the problem "%s"', (problem, use) => {
+  it('parks at level 2', async () => {
+    const { outcome, error } = await run(use);
+
+    expect([outcome, String(error)]).toEqual(['permanent', expect.stringContaining(problem)]);
+    expect(Object(error).message.length).toBeLessThan(MAX_ERROR_CHARACTERS);
+  });
+
+  it('is only logged, with its line, below level 2', async () => {
+    const printed = captureWarnings();
+    const receiver = await receiverOf(async (_event, work) => void [use(work), work.write(put('b'))], { strict: true });
+
+    const { outcome, warnings } = await receiver.send('shop', EVENT);
+
+    expect([outcome, warnings]).toEqual(['processed', undefined]);
+    expect(printed()).toMatch(new RegExp(`${problem}.*strict-keys.test.ts`));
+  });
+});
+
+it('accepts an absent fact as null, a condition as an expression, and any text outside the key', async () => {
+  const receiver = await receiverOf(async (_event, work) => {
+    work.alsoOnce('order:1', { referrer: null, coupon: undefined });
+    work.write({ Put: { ...put('a', { note: 'undefined' }).Put, ConditionExpression: 'attribute_not_exists(id)' } });
+  }, LEVEL);
+
+  expect((await receiver.send('shop', EVENT)).outcome).toBe('processed');
+});
+
+it.each([0, 1, 3, '2', true])('rejects the level %j everywhere', async (level) => {
+  const options = { strictLevel: level as number };
+  const handle = async () => {};
+  const error = 'needs strictLevel to be the number 2';
+
+  expect(() => defineSources({ shop: { provider: stripe(), on: { paid: handle } } }, options)).toThrow(error);
+  expect(() => onceConsumer(handle, options)).toThrow(error);
+  await expect(attempt(handle, { body: {} }, options)).rejects.toThrow(error);
+  await expect(attemptMessage(onceConsumer(handle), { payload: {} }, options)).rejects.toThrow(error);
+});
