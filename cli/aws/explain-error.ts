@@ -2,7 +2,7 @@
  * Translates AWS errors into one-line messages. Errors are matched by name, because duplicate SDK copies break
  * `instanceof`. SDK messages are omitted, since they may quote the request. Only a denial's action and cause are kept.
  */
-import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
+import { isThrottled, nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { type ServiceName, titleOf } from './deployment-target.ts';
@@ -26,6 +26,10 @@ const ACCESS_DENIED = 'Access denied:';
 /** Whether an explained error says that the operator lacks a permission. */
 export const isAccessDenied = (error: unknown): error is UserError =>
   error instanceof UserError && error.message.startsWith(ACCESS_DENIED);
+
+/** Whether an explained error, which then ends with the name of AWS's error, says that a request was throttled. */
+export const wasThrottled = (error: unknown): boolean =>
+  error instanceof UserError && isThrottled({ name: error.message.split(' ').at(-1) });
 
 /** Runs an AWS call and converts its errors to UserErrors. Oncehook's own errors are rethrown unchanged. */
 export async function withExplainedErrors<T>(request: AwsRequest, call: () => Promise<T>): Promise<T> {

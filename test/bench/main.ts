@@ -155,4 +155,5 @@ await import('./history/retry.ts');
 await import('./history/corrections.ts');
 await import('./history/incidents.ts');
 await import('./history/payload-search.ts');
+runAlone('--expose-gc', join(import.meta.dirname, 'history/selection.ts'));
 await import('./sizes.ts');

@@ -46,10 +46,12 @@ const deployment = {
   worker: async () => ({ describe: async () => ({ hasControl: true }), state: async () => 'Enabled' }),
   queue: async () => ({ send: async () => void ++sent }),
 };
+// Time stands still, because a search reads a page again if it has waited, as it can on a busy machine.
+const now = Date.now();
 const context = {
   version: '',
   terminal: { print: () => void ++printed, note: () => {} },
-  clock: { now: Date.now, sleep: async () => {} },
+  clock: { now: () => now, sleep: async () => {} },
   operatorName: () => 'bench',
   openDeployment: async () => deployment,
   untilInterrupted: (work: (signal: AbortSignal) => unknown) => work(new AbortController().signal),

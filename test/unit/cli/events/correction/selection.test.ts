@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { plus, seconds, toIso } from '../../../../../lambda/core/time.ts';
 import { UserError } from '../../../../../lambda/core/user-error.ts';
-import { aBadRelease } from '../../../history/a-bad-release.ts';
+import { aBadRelease, aLedger, credit, TENFOLD } from '../../../history/a-bad-release.ts';
 
 const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
 const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
@@ -87,3 +87,21 @@ describe('the preview of a repair or replay', () => {
     expect((await h.run('events repair tenfold --release fix --yes')).notes).toContain('  release: fixed (1)');
   });
 });
+
+// A search that starts at the release's first inbox row would be faster, but would report nothing here.
+it.each(['repair tenfold', 'replay --reason test'])(
+  "events %s counts the release's events that have outlived their inbox rows as not checked",
+  async (command) => {
+    const h = await aLedger();
+    h.release('bad', { on: { paid: credit(10) } });
+    await h.pay('b1', 'b2', 'b3');
+    await h.passDays(10);
+    await h.pay('b4', 'b5');
+    await h.passDays(10);
+    h.release('fixed', TENFOLD);
+
+    const { code, printed, notes } = await h.run(`events ${command} --release bad --yes`);
+
+    expect([code, printed.length, notes]).toEqual([2, 2, expect.stringContaining('2 unfinished, 3 not checked')]);
+  },
+);
