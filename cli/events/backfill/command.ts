@@ -9,7 +9,7 @@ import { wholeNumber } from '../../toolkit/options.ts';
 import { type BulkOptions, type BulkPlan, previewAndRun, selectionOf } from '../shared/bulk.ts';
 import { EXIT_CODES, filteredCommand, openHistory, parseLimit } from '../shared/command-parts.ts';
 import { type FilterOptions, filterOf } from '../shared/filter-options.ts';
-import { waitForHistory } from '../shared/wait-for-history.ts';
+import { recheckHistory, waitForHistory } from '../shared/wait-for-history.ts';
 import { watchFilter } from '../shared/watch-filter.ts';
 import { backfillEvent, planBackfill } from './backfill.ts';
 
@@ -52,8 +52,10 @@ async function backfill(options: BackfillOptions, context: Context): Promise<Exi
     },
     missed: { why: 'No longer eligible', isExpected: true },
   };
-  await waitForHistory(services, context);
-  return previewAndRun(plan, options, context);
+  const historyState = await waitForHistory(services, context);
+  const code = await previewAndRun(plan, options, context);
+  await recheckHistory(services, historyState, context);
+  return code;
 }
 
 const BACKFILL_HELP = `

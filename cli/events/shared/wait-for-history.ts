@@ -43,3 +43,21 @@ export async function waitForHistory(
     await clock.sleep(POLL);
   }
 }
+
+/**
+ * Reads the depth again after a command's work, because SQS's count can lag by a minute or more. It changes no exit
+ * code, since the messages may as well belong to newer events.
+ */
+export async function recheckHistory(
+  { deployment }: HistoryServices,
+  before: HistoryState,
+  { terminal }: Pick<Context, 'terminal'>,
+): Promise<void> {
+  if (before !== 'current') return;
+  const queue = await deployment.historyQueue().catch(unavailable);
+  const depth = (await queue?.depth().catch(unavailable)) ?? 0;
+  if (depth === 0) return;
+  terminal.note(
+    `note: The history queue now holds about ${plural(depth, 'message')}, so this command may have missed recent events. Check for them once history has caught up.`,
+  );
+}

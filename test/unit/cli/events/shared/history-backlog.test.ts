@@ -64,6 +64,25 @@ it.each([
   expect(notes).toMatch(/(Warning:|Incomplete\.) History was behind.*$/);
 });
 
+it.each([
+  ['repair tenfold --release bad', true],
+  ['replay --source ledger --release bad --reason test', true],
+  ['backfill', true],
+  ['erase --tag cus_7 --reason test', true],
+  ['erase --tag nobody --reason test', true],
+  ['erase --tag cus_7 --reason test --complete', true],
+  ['repair tenfold recorded', false],
+  ['erase recorded --reason test', false],
+])('after a stale depth of zero, events %s exits with 0, and ends with a note: %s', async (command, hasNote) => {
+  const h = await aBacklog();
+  const depths = [0];
+  h.deployment.historyQueue = async () => ({ depth: async () => depths.pop() ?? 1 });
+
+  const { code, notes } = await h.run(`events ${command} --yes`);
+
+  expect([code, /history queue now holds about 1 message.*$/.test(notes)]).toEqual([0, hasNote]);
+});
+
 it('refuses a mistyped repair without waiting', async () => {
   const h = await aBacklog();
   const start = h.clock.now();
