@@ -1,5 +1,6 @@
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
 import { toIso } from '../../lambda/core/time.ts';
+import { unavailable } from '../base/expected-error.ts';
 import type { RecordedEffects } from '../base/views.ts';
 import { describeOmitted, explainMissing, SQL_WRITES } from './describe-effects.ts';
 import { type EventServices, requireHistory } from './event-services.ts';
@@ -32,6 +33,19 @@ export function effectsAsLines(event: EventDetail, recorded: readonly RecordedEf
     ...(missing === undefined ? [] : ['', `Effects: ${missing}`]),
     ...recorded.flatMap((each) => applicationAsLines(each, event)),
   ].map(escapeControls);
+}
+
+/** The newest recorded effects, as a guide to what a replay will repeat. */
+export async function lastEffectsAsLines(
+  services: EventServices,
+  event: KnownEvent,
+  detail: EventDetail,
+): Promise<readonly string[]> {
+  const recorded = await readEffects(services, event).catch(unavailable);
+  if (recorded === undefined) return ['', 'Effects: Could not be read.'];
+  const caveat =
+    "The deployed code may write more. SQL writes, and writes through a handler's own clients, are not shown.";
+  return [...effectsAsLines(detail, recorded.slice(0, 1)), ...(recorded.length === 0 ? [] : [caveat])];
 }
 
 function applicationAsLines(effects: RecordedEffects, { status }: EventDetail): readonly string[] {
