@@ -3,12 +3,14 @@ import {
   MAX_RECORD_TYPE_CHARACTERS,
   type OperatorNote,
 } from '../../lambda/core/history/history-record.ts';
+import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { outboxId } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import {
   INBOX_STATUSES,
   type InboxRow,
   type InboxStatus,
+  isFinished,
   MAX_ROW_TYPE_CHARACTERS,
 } from '../../lambda/core/inbox/inbox-row.ts';
 import { stateOf } from '../../lambda/core/inbox/row-state.ts';
@@ -154,6 +156,10 @@ export function summaryOf(event: KnownEvent): EventSummary {
   };
 }
 
+/** A twin's row keeps `appliedAs` through a clear, although its replay may prove that it was never applied. */
+export const holderOf = (row: InboxRow): string | undefined =>
+  isFinished(row) || row.source.startsWith(ALSO_SOURCE) ? row.appliedAs : undefined;
+
 export function detailOf(event: KnownEvent): EventDetail {
   const { record, inbox } = event;
   const { expiresAt } = record === undefined ? inbox.row : record;
@@ -172,7 +178,7 @@ export function detailOf(event: KnownEvent): EventDetail {
     retryUntil: retryUntilOf(statusOf(event), inbox?.row),
     nextAttemptAt: nextAttemptOf(summary.status, inbox?.row),
     supersededBy: supersessionsOf(inbox),
-    appliedAs: inbox?.row.appliedAs ?? null,
+    appliedAs: (inbox && holderOf(inbox.row)) ?? null,
     result: inbox?.result ?? null,
     failures,
     actions: actions.toSorted((a, b) => a.at.localeCompare(b.at)),

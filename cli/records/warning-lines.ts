@@ -4,9 +4,11 @@ import { shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { mismatchAdvice } from './mismatch-advice.ts';
 
-/** A warning's advice, whose commands reach the target of the running command. Advice never quotes user data. */
-export const adviceWithTarget = (warning: string): string =>
-  adviceFor(warning).replaceAll(/(?<=`)npx oncehook ([^`]+)/g, (_all, command: string) => suggest(command));
+/** Makes the commands in advice reach the target of the running command. Advice never quotes user data. */
+const withTarget = (advice: string): string =>
+  advice.replaceAll(/(?<=`)npx oncehook ([^`]+)/g, (_all, command: string) => suggest(command));
+
+export const adviceWithTarget = (warning: string): string => withTarget(adviceFor(warning));
 
 /** A warning and its advice, as labeled lines of `events show` and `inbox show`. */
 export const warningAsLines = (warning: string): readonly (readonly [label: string, text: string])[] =>
@@ -26,7 +28,7 @@ export function mismatchAsLines(
       ? `--queue outbox --id ${shellWord(eventId)}`
       : `--id ${shellWord(`${source}#${eventId}`)}`;
   return [
-    ...advice.map((line, n) => [n === 0 ? 'advice' : '', line] as const),
+    ...advice.map((line, n) => [n === 0 ? 'advice' : '', withTarget(line)] as const),
     ['to discard', suggest(`dlq discard ${selection} --reason TEXT`)],
     ['to redrive', suggest(`dlq redrive ${selection}`)],
   ];
