@@ -34,7 +34,7 @@ export const hasAttemptLeft = (
 const isExtra = ({ isGranted }: Pick<Claim, 'isGranted'>, { caller }: Context): boolean =>
   caller.kind === 'extra' || isGranted === true;
 
-/** The counts as they were before this attempt. */
+/** The counts as they were before this attempt. A claim that reports a timeout added none, and that failure stands. */
 export const uncounted = ({
   attempts,
   failures,
@@ -42,9 +42,9 @@ export const uncounted = ({
   retryUntil,
   nextAttemptAt,
   scheduledBy,
+  timedOutAt,
 }: Claim): AttemptCounts => ({
-  attempts: attempts - 1,
-  failures,
+  ...(timedOutAt === undefined ? { attempts: attempts - 1, failures } : { attempts, failures: failures + 1 }),
   failingSince,
   retryUntil,
   nextAttemptAt,
@@ -69,7 +69,7 @@ export function decideRetry(
 ): RetryVerdict {
   // The extra attempt of `events retry` does not count toward the limits. Only scheduled attempts do.
   if (isExtra(claim, context) && failure.kind !== 'permanent')
-    return { counts: uncounted(claim), parkReason: undefined };
+    return { counts: uncounted({ ...claim, timedOutAt: undefined }), parkReason: undefined };
   const counts = countedAsFailure(claim, context, now);
   const { retryUntil } = counts;
   const hasEnded = retryUntil !== undefined && now >= retryUntil;
