@@ -4,7 +4,7 @@
  */
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import type { BodyStore, Chance, Clock, Invocation } from '../../lambda/core/ports.ts';
-import { epochMs } from '../../lambda/core/time.ts';
+import { epochMs, milliseconds } from '../../lambda/core/time.ts';
 import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
 import { withDocumentCommands } from '../support/document-commands.ts';
 import { outcomeOf, type Request, type RequestResult } from './faults.ts';
@@ -21,6 +21,8 @@ export interface ActorContext extends World {
   ask<Response>(action: string, about: string, apply: () => Response): Promise<Response>;
   /** Starts an invocation that times out after `ms`. */
   invoke(ms: number): Invocation;
+  /** Waits until the invocation is about to time out, and runs its last tasks. Resolves when they have ended. */
+  reachTimeLimit(): Promise<void>;
   /** Kills the process. The returned promise never settles. */
   die(): Promise<never>;
 }
@@ -103,6 +105,9 @@ export function acting(): ActorContext {
 /** Resolves when all running code is waiting for a response or a timer. */
 const quiet = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
+/** As in `lambda/adapters/system.ts`. */
+const LAST_TASK_MS = 800;
+
 const NEVER_ABORTED = new AbortController().signal;
 
 export function createActor(services: Services, snapshot: ActorSnapshot, onProblem: (problem: string) => void) {
@@ -113,6 +118,7 @@ export function createActor(services: Services, snapshot: ActorSnapshot, onProbl
   /** Reordered requests, which the code believes have succeeded but which are not sent yet. */
   const delayed: Request[] = [];
   const sleeps: { readonly until: number; readonly wake: () => void }[] = [];
+  const lastTasks = new Set<() => Promise<void>>();
   let tokens = 0;
 
   const ask = (action: string, about: string, apply: () => unknown, entries?: Request['entries']): Promise<unknown> =>
@@ -163,7 +169,18 @@ export function createActor(services: Services, snapshot: ActorSnapshot, onProbl
     ask: ask as ActorContext['ask'],
     invoke(ms) {
       actor.endsAt = world.state.now + ms;
-      return { endsAt: epochMs(world.state.now + aheadMs + ms), signal: NEVER_ABORTED };
+      return {
+        endsAt: epochMs(world.state.now + aheadMs + ms),
+        signal: NEVER_ABORTED,
+        beforeTimeout(task) {
+          lastTasks.add(task);
+          return () => lastTasks.delete(task);
+        },
+      };
+    },
+    async reachTimeLimit() {
+      await context.clock.sleep(milliseconds(Math.max(0, actor.endsAt - LAST_TASK_MS - world.state.now)));
+      await Promise.all([...lastTasks].map((task) => task()));
     },
     die() {
       actor.phase = 'over';

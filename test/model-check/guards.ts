@@ -83,6 +83,7 @@ const at =
 const claims: WriteFilter = (write) => at('inbox', 'Put')(write) && !markers(write);
 const takesOver = at('inbox', 'Update', ':mine');
 const steps = at('inbox', 'Update', '#step');
+const notes = at('inbox', 'Update', 'SET lastError = :error');
 const holds = at('inbox', 'Update', 'SET heldSequence');
 const clears = at('inbox', 'Update', ':cleared');
 const parks = at('inbox', 'Update', 'operatorPark = :park');
@@ -211,6 +212,8 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'superseding: the status is claimed': guard(condition(STATUS, setsStatus('superseded')), VERSIONS, 'late', 'I3'),
   'step: the claim token matches': guard(condition(TOKEN, steps), 'a step before a failure', 'frozen before', 'I3'),
   'step: the status is claimed': guard(condition(STATUS, steps), 'a step before a failure', 'late', 'I3'),
+  'timeout note: the claim token matches': guard(condition(TOKEN, notes), 'a timeout without retryFor', 'frozen before', 'I3'),
+  'timeout note: the status is claimed': guard(condition(STATUS, notes), 'a commit just before the timeout', 'late', 'I3'),
   'order: the sequence is higher': guard(condition('lastSequence < :sequence', advances), VERSIONS, 'none', 'order'),
   'order: the first sequence is accepted': guard(permission('attribute_not_exists(lastSequence)', advances), VERSIONS, 'none', 'I4'),
   'order: the same event may repeat its sequence': guard(permission('(lastSequence = :sequence AND eventId = :eventId)', advances), 'a cleared version', 'none', 'I4'),

@@ -93,6 +93,19 @@ const worsening: Handler<never> = (event, work) =>
     throw acting().state.unscheduledRuns.length > 0 ? new Permanent('worse') : error;
   });
 
+/** Its first attempt waits until Lambda ends it. */
+const hang: Handler<never> = async (event, work) => {
+  const context = acting();
+  if (work.attempt === 1) await context.reachTimeLimit().then(context.die);
+  return credit(event, work);
+};
+
+/** Its first attempt leaves the timeout note, and then ends just in time. */
+const slow: Handler<never> = async (event, work) => {
+  if (work.attempt === 1) await acting().reachTimeLimit();
+  return credit(event, work);
+};
+
 /** Long enough for two retries that hop. */
 const retryFor = hours(0.5);
 
@@ -100,6 +113,9 @@ const retryFor = hours(0.5);
 const ownRetries = {
   'long outage': { retryFor, handle: longOutage },
   worsening: { retryFor, handle: worsening },
+  hang: { retryFor, handle: hang },
+  slow: { retryFor, handle: slow },
+  'hang without retryFor': hang,
   limited: { rateLimit: { perSecond: 0.002 }, handle: stumble },
 };
 

@@ -115,6 +115,19 @@ const onceWithEarlyRuns =
   (most: number): Scenario['judge'] =>
   (state) => [...once('e1')(state), ...onSchedule(most)(state)];
 
+const [hanging, slow] = [send('hang'), send('slow')];
+/** The attempt has timed out, and the copy that it queued is due. */
+const noted = { before: [hanging, nextMessage] };
+
+/** The note is a request like any other, so a fault can lose it, or delay it beyond a commit or a takeover. */
+const TIMEOUTS: readonly Scenario[] = [
+  scenario('a timeout and its duplicate', 1, [hanging, hanging]),
+  scenario('a timeout without retryFor', 1, [send('hang without retryFor')]),
+  scenario('a commit just before the timeout', 1, [slow, slow]),
+  scenario('two reports of one timeout', 1, [worker, secondWorker], once('e1'), noted),
+  scenario('the report of a timeout against a redelivery', 1, [worker, hanging], once('e1'), noted),
+];
+
 const HOPS: readonly Scenario[] = [
   scenario('a first hop', 1, [long.work], onceWithEarlyRuns(0), long.after(...BEFORE_FIRST_HOP)),
   scenario('a later hop', 1, [long.work], onceWithEarlyRuns(0), hopping()),
@@ -297,6 +310,7 @@ export const SCENARIOS: readonly Scenario[] = [
     },
   ),
   ...HOPS,
+  ...TIMEOUTS,
   ...MESSAGE_SCENARIOS,
 ];
 
