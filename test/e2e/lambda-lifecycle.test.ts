@@ -9,6 +9,7 @@ import { stateOf } from '../support/process-list.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { type Gate, startGate } from './gate.ts';
 import { type SignedDelivery, send, standardDelivery } from './official-senders.ts';
+import { skipQuietPeriods } from './quiet-periods.ts';
 
 /**
  * The timeout is generous, because an event is not claimed with less than two seconds left, and an instance's first
@@ -90,6 +91,7 @@ describe('the receive function on the local emulator', () => {
   it('is killed when its handler exceeds the timeout, and the redelivery applies the event', async () => {
     const delivery = sign('msg_slow', 'slip.paid', { gate: gate.url });
 
+    await using _ = skipQuietPeriods(aws);
     const first = await post(delivery);
     const instances = receivers();
     gate.open();

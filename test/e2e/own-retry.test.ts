@@ -12,6 +12,7 @@ import { closeServer, listenOnLoopback } from '../../packages/local/http/loopbac
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { type DeliveryResponse, githubDelivery, type SignedDelivery, send } from './official-senders.ts';
+import { skipQuietPeriods } from './quiet-periods.ts';
 
 const MAX_ATTEMPTS = 3;
 
@@ -49,6 +50,7 @@ let outside: Server;
 let aws: LocalAws;
 let tables: DynamoDBDocumentClient;
 let sqs: SQSClient;
+let skipping: AsyncDisposable;
 /** The behaviour of each repository's handler, by attempt number. */
 const behaviors = new Map<string, (attempt: number) => Behavior>();
 const attempts = new Map<string, number>();
@@ -82,6 +84,7 @@ beforeAll(async () => {
   await sqs.send(
     new SetQueueAttributesCommand({ QueueUrl: aws.queues['events'], Attributes: { VisibilityTimeout: '7' } }),
   );
+  skipping = skipQuietPeriods(aws);
 
   // Start these scenarios now, so that their timeouts overlap.
   await Promise.all([
@@ -91,6 +94,7 @@ beforeAll(async () => {
   ]);
 });
 afterAll(async () => {
+  await skipping?.[Symbol.asyncDispose]();
   tables?.destroy();
   sqs?.destroy();
   await aws?.stop();
