@@ -19,6 +19,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/guides/terraform-and-sam.md yaml': 'test/deploy/package.test.ts',
   'docs/guides/testing.md text': 'test/unit/docs/ordering-guide.test.ts',
   'docs/guides/tutorial.md diff': 'test/deploy/tutorial.test.ts',
+  'docs/guides/tutorial.md text': 'test/deploy/tutorial.test.ts',
   'docs/reference/route-protocol.md json': 'test/postgres/route-protocol.test.ts',
   'docs/reference/route-protocol.md sql': 'test/postgres/route-protocol.test.ts',
   'docs/operations/data.md js': 'test/unit/docs/dynamodb-recovery.test.ts',
