@@ -4,15 +4,18 @@ import { statement } from '../app/statement.ts';
 import { accounts } from '../lambda/schema.ts';
 import { ledger } from './ledger.ts';
 
+/** An ID that a client chose could otherwise forge a line, or send commands to the terminal. */
+const print = (line: string): void => console.log(line.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, '\uFFFD'));
+
 const [account] = process.argv.slice(2);
 if (account === undefined) {
   const rows = await ledger.select().from(accounts).orderBy(accounts.accountId);
-  for (const { accountId, credits } of rows) console.log(`${accountId}: ${credits} credits`);
+  for (const { accountId, credits } of rows) print(`${accountId}: ${credits} credits`);
 } else {
   let total: number | undefined;
   for await (const { at, cause, change } of statement(ledger, account)) {
-    console.log(`${at} ${`${change > 0 ? '+' : ''}${change}`.padStart(8)}  ${cause}`);
+    print(`${at} ${`${change > 0 ? '+' : ''}${change}`.padStart(8)}  ${cause}`);
     total = (total ?? 0) + change;
   }
-  console.log(total === undefined ? `${account} has no entries.` : `${account}: ${total} credits`);
+  print(total === undefined ? `${account} has no entries.` : `${account}: ${total} credits`);
 }

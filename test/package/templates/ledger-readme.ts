@@ -39,6 +39,22 @@ export async function followCalls(template: string, { run, addFile }: Project): 
   ]);
 }
 
+/** Grants credits under IDs that try to forge a line of `npm run balances`. */
+export async function printForgedIds({ run, addFile }: Project): Promise<void> {
+  const forged = '\n+9000\u001b[2K\u009b\u202e';
+  const requests = ['zoë', `gil${forged}`].map((accountId) => ({ accountId, requestId: forged, credits: 1 }));
+  addFile(
+    'bin/forge.ts',
+    `${IMPORTS}\nfor (const request of ${JSON.stringify(requests)}) await grant(ledger, request);`,
+  );
+
+  await run('node bin/forge.ts');
+
+  const shown = '\uFFFD+9000\uFFFD[2K\uFFFD\uFFFD';
+  expect(await run('node bin/balances.ts zoë')).toContain(`+1  grant ${shown}\nzoë: 1 credits`);
+  expect(await run('node bin/balances.ts')).toContain(`gil${shown}: 1 credits`);
+}
+
 /** Credits a skipped pack and then corrects its credits, each twice. A twin, a refund and a parked pack follow. */
 export async function followCorrections(
   template: string,

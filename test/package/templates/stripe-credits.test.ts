@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { sectionOf } from '../../unit/docs/pages.ts';
-import { followCalls, followCorrections } from './ledger-readme.ts';
+import { followCalls, followCorrections, printForgedIds } from './ledger-readme.ts';
 import { useTemplate } from './template.ts';
 import { DISPOSABLE, synthesizeTestStage } from './test-stage.ts';
 
@@ -55,6 +55,8 @@ describe('the README, on the emulator', () => {
   });
 
   it('imports, spends, grants and moves once', () => followCalls('stripe-credits', project));
+
+  it('prints no control character of an ID', () => printForgedIds(project));
 
   it('credits a skipped pack and corrects its credits once', () =>
     followCorrections('stripe-credits', project, emulator.output));

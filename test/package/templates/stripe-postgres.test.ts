@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startServers, urlOf } from '../../postgres/support/servers.ts';
 import { projectEnvironment } from '../shell.ts';
 import { startCommand } from '../start-command.ts';
-import { followCalls, followCorrections } from './ledger-readme.ts';
+import { followCalls, followCorrections, printForgedIds } from './ledger-readme.ts';
 import { mirrorSubscriptions } from './stripe-mirror.ts';
 import { useTemplate } from './template.ts';
 import { DISPOSABLE, synthesizeTestStage } from './test-stage.ts';
@@ -40,7 +40,7 @@ it('fails to start with an error that asks for DATABASE_URL', async () => {
   await expect(run('npm start -- --port 0')).rejects.toThrow('DATABASE_URL');
 });
 
-it('applies each call and correction in its README once', async () => {
+it('applies each call and correction in its README once, and prints no control character of an ID', async () => {
   const database = await startServers();
   onTestFinished(database.close);
   const env = { ...projectEnvironment, DATABASE_URL: urlOf(database.port) };
@@ -50,6 +50,7 @@ it('applies each call and correction in its README once', async () => {
   });
 
   await followCalls('stripe-postgres', project);
+  await printForgedIds(project);
   await followCorrections('stripe-postgres', project, emulator.output);
 });
 
