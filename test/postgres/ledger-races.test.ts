@@ -29,6 +29,13 @@ async function aLedger() {
     grant: (tx: object) => app.grant(tx, { accountId: 'ada', requestId: 'job-1', credits: 50 }),
     spend: (tx: object) => app.spend(tx, { accountId: 'ada', requestId: 'job-1', credits: 500 }),
     import: (tx: object) => app.importLedger(tx, { balances: { ada: 400 }, payments: { pi_0: imported } }),
+    'early refund': (tx: object) =>
+      onRefund({ body: { data: { object: { id: 're_2', payment_intent: 'pi_0', amount: 100 } } } }, { tx }),
+    'price correction': (tx: object) =>
+      app.importLedger(tx, {
+        balances: {},
+        payments: { pi_1: { ...imported, pack: { ...imported.pack, amount: 2000 } } },
+      }),
   };
   await buy(orm);
   const totalsOf = async (rows: string) =>
@@ -59,6 +66,10 @@ it.each([
   ['grant', 'grant', { ada: 550 }],
   ['import', 'import', { ada: 900 }],
   ['import', 'refund', { ada: 800 }],
+  ['early refund', 'import', { ada: 850 }],
+  ['import', 'early refund', { ada: 850 }],
+  ['refund', 'price correction', { ada: 450 }],
+  ['price correction', 'refund', { ada: 450 }],
 ] as const)('an uncommitted %s blocks the %s, and both can be repeated', async (first, second, balances) => {
   const { orm, buy, steps, untilBlocked, expectBalances } = await aLedger();
 

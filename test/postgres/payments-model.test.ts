@@ -28,7 +28,7 @@ it('the ledger of stripe-postgres agrees with a model of Stripe payments', async
   const project = copyTemplate('stripe-postgres');
   const schema = await import(`${project}/lambda/schema.ts`);
   const { db } = await import(`${project}/lambda/db.ts`);
-  const { spend, grant, movePayment, statement } = await importApp(project);
+  const { spend, grant, movePayment, importLedger, statement } = await importApp(project);
   const { correctCredits } = await import(`${project}/lambda/correct-credits.ts`);
   const handlers = await connect('a handler', schema);
   const app = await connect('the application', schema);
@@ -57,6 +57,7 @@ it('the ledger of stripe-postgres agrees with a model of Stripe payments', async
         spend: (request) => app.orm.transaction((tx) => spend(tx, request)),
         grant: (request) => app.orm.transaction((tx) => grant(tx, request)),
         movePayment: (move) => app.orm.transaction((tx) => movePayment(tx, move)),
+        importLedger: (exported) => importLedger(app.orm, exported),
         statement: (accountId) => statement(app.orm, accountId),
         async balances() {
           const accounts = await sql('select account_id as id, credits from ledger.accounts');

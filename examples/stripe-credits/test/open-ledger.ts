@@ -3,7 +3,7 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { tables as names } from 'oncehook';
 import { testReceiver } from 'oncehook-local/testing';
 import type { Ledger } from '../app/ledger.ts';
-import { sources } from '../lambda/webhooks.ts';
+import { consumer, sources } from '../lambda/webhooks.ts';
 
 // Receipts and skipped sessions are logged in every schedule.
 mock.method(console, 'log', () => undefined);
@@ -16,7 +16,7 @@ export const tables = {
 
 /** Opens an empty ledger, and a receiver that writes to it. */
 export async function openLedger() {
-  const hooks = await testReceiver({ sources, tables });
+  const hooks = await testReceiver({ sources, consumer, tables });
   const { accounts, payments, entries } = names;
   // The test receiver points this client at its own tables.
   const ledger: Ledger = { client: new DynamoDBClient(), accounts, payments, entries };

@@ -1,41 +1,93 @@
-import { isWellFormed, type Payment } from '../lambda/payment.ts';
-import { payments } from '../lambda/schema.ts';
+import { creditsDue, isWellFormed, type Payment } from '../lambda/payment.ts';
 import { grant } from './grant.ts';
+import { hasAccount, readPayment, replacePayment } from './import-store.ts';
 import type { Ledger } from './ledger.ts';
+import { check, type ImportedPayment, type LedgerExport, parseExport } from './parse-export.ts';
 
-/** The final state of the system that this ledger replaces. */
-export interface LedgerExport {
-  readonly balances: Readonly<Record<string, number>>;
-  /** By the payment intent's ID, or by the session's ID for a free order. */
-  readonly payments: Readonly<Record<string, Payment>>;
-}
+export type { LedgerExport };
 
-/** A payment's events would miss a record under any other key, and credit it again. */
-const isKeyOf = (id: string, { pack }: Payment): boolean => (pack?.amount === 0 ? /^cs_\w+$/ : /^pi_\w+$/).test(id);
+/** An attempt fails only if the payment has just changed, and few payments change this often. */
+const MAX_ATTEMPTS = 20;
 
 /**
- * Grants each balance under the ID `import`, and inserts the payments that are absent. It is safe to repeat with the
- * same export. Returns the IDs of the payments that already had a record, which it leaves unchanged.
+ * Grants each balance under the ID `import`, and records each payment. It is safe to repeat, and to run while refunds
+ * and disputes arrive. If the database fails, repeat it. Returns the IDs of the payments that already had a pack.
  *
  * @throws RangeError if the export is malformed, before it writes anything, or if a balance differs from an earlier import's.
  */
 export async function importLedger(ledger: Ledger, exported: LedgerExport): Promise<string[]> {
-  if (Symbol.iterator in exported.balances || Symbol.iterator in exported.payments) {
-    throw new RangeError('The export is malformed: balances and payments must be plain objects.');
+  const { balances, payments } = parseExport(exported);
+  // This pass only checks the export against the ledger.
+  for (const [paymentId, payment] of payments) {
+    const { accountId } = payment.pack;
+    const expected = `an account that exists or is in balances. If ${JSON.stringify(accountId)} is an empty account, list it as 0`;
+    const isKnown = balances.has(accountId) || (await hasAccount(ledger, accountId));
+    check(isKnown, `payments.${paymentId}.pack.accountId`, expected);
+    plan(paymentId, await readPayment(ledger, paymentId), payment);
   }
-  const [balances, records] = [Object.entries(exported.balances), Object.entries(exported.payments)];
-  const [malformed] = [
-    ...balances.filter(([id, credits]) => id === '' || !Number.isSafeInteger(credits)),
-    ...records.filter(([id, payment]) => !payment?.pack || !isWellFormed(payment) || !isKeyOf(id, payment)),
-  ];
-  if (malformed) throw new RangeError(`The key or the value of "${malformed[0]}" in the export is malformed.`);
 
   // Balances go first, so that a changed export fails before it marks more payments as credited.
   for (const [accountId, credits] of balances) await grant(ledger, { accountId, requestId: 'import', credits });
   const existing: string[] = [];
-  for (const [paymentId, payment] of records) {
-    const inserted = await ledger.insert(payments).values({ paymentId, payment }).onConflictDoNothing().returning();
-    if (inserted.length === 0) existing.push(paymentId);
+  for (const [paymentId, payment] of payments) {
+    const earlier = await importPayment(ledger, paymentId, payment);
+    if (earlier?.pack !== undefined) existing.push(paymentId);
   }
   return existing;
+}
+
+/** Returns the record that the ledger had before. */
+async function importPayment(
+  ledger: Ledger,
+  paymentId: string,
+  imported: ImportedPayment,
+): Promise<Payment | undefined> {
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
+    const stored = await readPayment(ledger, paymentId);
+    const next = plan(paymentId, stored, imported);
+    if (next === undefined || (await replacePayment(ledger, paymentId, stored, next.payment, next.change)))
+      return stored;
+  }
+  throw new Error(`The record of ${paymentId} kept changing. Repeat the import.`);
+}
+
+/** Returns the payment's new record and the change of its account's balance, unless the import has nothing to add. */
+function plan(
+  paymentId: string,
+  stored: Payment | undefined,
+  imported: ImportedPayment,
+): { payment: ImportedPayment; change: number } | undefined {
+  if (stored !== undefined && !(stored && isWellFormed(stored))) {
+    throw new RangeError(`The record of ${paymentId} in payments is malformed.`);
+  }
+  if (stored?.pack?.amount === imported.pack.amount) return undefined;
+
+  let payment = imported;
+  if (stored?.pack !== undefined) payment = correctPrice({ ...stored, pack: stored.pack }, imported);
+  else if (stored !== undefined) payment = addPack(stored, imported);
+  for (const [id, refunded] of Object.entries(payment.refunds)) {
+    const expected = `in minor units, and at least the ${refunded} of refund ${id}`;
+    check(refunded <= payment.pack.amount, `payments.${paymentId}.pack.amount`, expected);
+  }
+  // A new record leaves the exported balance as it is, until the payment's next event.
+  const granted = stored === undefined ? payment.granted : creditsDue(payment);
+  return { payment: { ...payment, granted }, change: granted - payment.granted };
+}
+
+/** Completes a record whose refunds or disputes arrived first. As in the handlers, a failure and a win are final. */
+function addPack(stored: Payment, imported: ImportedPayment): ImportedPayment {
+  const [refunds, disputes] = [{ ...stored.refunds }, { ...stored.disputes }];
+  for (const [id, amount] of Object.entries(imported.refunds)) refunds[id] = amount === 0 ? 0 : (refunds[id] ?? amount);
+  for (const [id, isWon] of Object.entries(imported.disputes)) disputes[id] ||= isWon;
+  return { ...imported, refunds, disputes };
+}
+
+/**
+ * Corrects the price, and the amounts of the refunds that may have been imported in the same wrong unit. The account
+ * and the credits stay, because a move or a repair may have changed them.
+ */
+function correctPrice(stored: ImportedPayment, imported: ImportedPayment): ImportedPayment {
+  const refunds = { ...stored.refunds };
+  for (const [id, amount] of Object.entries(imported.refunds)) if ((refunds[id] ?? 0) > 0) refunds[id] = amount;
+  return { ...stored, pack: { ...stored.pack, amount: imported.pack.amount }, refunds };
 }

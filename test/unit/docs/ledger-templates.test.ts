@@ -7,6 +7,8 @@ import { commandsOf, sectionOf, textOf } from './pages.ts';
 const [DYNAMODB, SQL] = ['examples/stripe-credits', 'examples/stripe-postgres'];
 
 it.each([
+  'app/import-ledger.ts',
+  'app/parse-export.ts',
   'lambda/payment.ts',
   'lambda/handlers.ts',
   'lambda/correct-credits.ts',
@@ -23,7 +25,6 @@ it.each([
   'Credit a skipped pack',
   'Correct a wrong account',
   'Import earlier payments',
-  'Erase or restore',
 ])('both READMEs agree on "%s"', (heading) => {
   expect(sectionOf(`${SQL}/README.md`, heading)).toBe(sectionOf(`${DYNAMODB}/README.md`, heading));
 });

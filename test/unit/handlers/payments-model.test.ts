@@ -50,7 +50,7 @@ function injectConflicts(stage: DynamoStage, faults: Faults): void {
 
 it('the ledger of stripe-credits agrees with a model of Stripe payments', async () => {
   const project = copyTemplate('stripe-credits');
-  const { spend, grant, movePayment, statement } = await importApp(project);
+  const { spend, grant, movePayment, importLedger, statement } = await importApp(project);
   const { correctCredits } = await import(`${project}/lambda/correct-credits.ts`);
 
   await checkLedger({
@@ -75,6 +75,7 @@ it('the ledger of stripe-credits agrees with a model of Stripe payments', async 
         spend: (request) => spend(store, request),
         grant: (request) => grant(store, request),
         movePayment: (move) => movePayment(store, move),
+        importLedger: (exported) => importLedger(store, exported),
         statement: (accountId) => statement(store, accountId),
         async balances() {
           const accounts = await stage.items('accounts');
