@@ -12,6 +12,7 @@ import {
   type InboxStatus,
   isFinished,
   MAX_ROW_TYPE_CHARACTERS,
+  TIMED_OUT,
 } from '../../lambda/core/inbox/inbox-row.ts';
 import { stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
@@ -104,6 +105,10 @@ export function statusOf({ record, inbox }: KnownEvent): EventStatus {
   if (state === 'discarded' || state === 'parked') return state;
   return state === 'queued' && (status === 'cleared' || isRedriven(record, inbox)) ? 'queued' : status;
 }
+
+/** A filter for `failed` also selects a timeout, whose row stays `claimed` until a later claim reports or parks it. */
+export const matchesStatus = (wanted: string, status: string, row: InboxRow | undefined): boolean =>
+  status === wanted || (wanted === 'failed' && status === 'claimed' && row?.lastError?.name === TIMED_OUT);
 
 /** A discarded row is stored as `parked`, so that earlier releases honor the discard. */
 export const statusOfRow = (row: InboxRow): EventStatus => (stateOf(row) === 'discarded' ? 'discarded' : row.status);

@@ -5,7 +5,7 @@ import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 import type { SeenValues } from '../base/seen-values.ts';
-import { splitKey } from './event-summary.ts';
+import { matchesStatus, splitKey } from './event-summary.ts';
 
 type SeenRows = SeenValues<'source' | 'tenant' | 'status'>;
 
@@ -42,7 +42,7 @@ export function listInbox(
     seen?.add({ source: withoutTenant(source), tenant: tenantOfKey(key), status: has });
     return (
       hasKey(key) &&
-      (status === undefined || has === status) &&
+      (status === undefined || matchesStatus(status, has, row.record.row)) &&
       (contains === undefined || textsOf(row.record).some((text) => text.includes(contains)))
     );
   };

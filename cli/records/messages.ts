@@ -9,7 +9,7 @@ import { suggest } from '../base/suggest.ts';
 import type { EventMessage } from '../base/views.ts';
 import { readEmissionTimes, readRows } from './emissions.ts';
 import type { EventServices } from './event-services.ts';
-import { type EventDetail, type EventSummary, type KnownEvent, summaryOf } from './event-summary.ts';
+import { type EventDetail, type EventSummary, type KnownEvent, matchesStatus, summaryOf } from './event-summary.ts';
 
 /** The statuses that a list shows for a message. It is `emitted` until the consumer has a row for it. */
 export const MESSAGE_STATUSES = ['emitted', 'claimed', 'failed', 'parked', 'discarded', 'cleared', 'consumed'] as const;
@@ -48,7 +48,8 @@ export async function withMessageStatus<Event extends KnownEvent>(
 ): Promise<readonly Event[]> {
   if (status === undefined) return events;
   const rows = await readConsumerRows(services, events.flatMap(messageIdsOf));
-  return events.filter((event) => messageIdsOf(event).some((id) => messageStatusOf(rows.get(id)) === status));
+  const hasStatus = (id: string): boolean => matchesStatus(status, messageStatusOf(rows.get(id)), rows.get(id)?.row);
+  return events.filter((event) => messageIdsOf(event).some(hasStatus));
 }
 
 export const messageIdsOf = (event: KnownEvent): readonly string[] =>

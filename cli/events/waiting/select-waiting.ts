@@ -64,7 +64,7 @@ export function obstacleOf(event: KnownEvent, use: 'preview' | 'result' = 'resul
     const redrive = suggestRedrive(summaryOf(event));
     return `it is parked. To retry it, use: ${use === 'result' ? ifJson('oncehook dlq redrive', redrive) : redrive}`;
   }
-  if (status === 'claimed') return 'an attempt is running, or crashed and will be retried';
+  if (status === 'claimed') return 'an attempt is running, or it timed out or crashed and awaits a retry or redelivery';
   if (status === 'queued') return 'it is queued for an attempt';
   if (status !== 'failed') return `it is not waiting; its status is ${status}`;
   if (event.record?.itemIndex === 'all') return use === 'result' ? 'it is a whole batch' : 'stored as a whole batch';

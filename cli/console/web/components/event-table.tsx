@@ -34,7 +34,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
                 <span class="badge info">Repair</span> {visible(event.repair.name)}
               </p>
             )}
-            {showsErrors && ['failed', 'parked'].includes(event.status) && (
+            {showsErrors && event.lastError !== null && ['claimed', 'failed', 'parked'].includes(event.status) && (
               <p class="muted">{visible(shownMessage(event.lastError))}</p>
             )}
             <MessageLines messages={event.messages ?? []} />

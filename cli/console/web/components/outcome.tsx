@@ -15,7 +15,7 @@ type Props = { readonly event: EventDetails };
 /** The error or wait that keeps the event from being applied. */
 export function Obstacle({ event }: Props): VNode | null {
   const { status, lastError, parkReason, nextAttemptAt } = event;
-  if (status !== 'failed' && status !== 'parked') return null;
+  if (!['claimed', 'failed', 'parked'].includes(status)) return null;
   if (lastError === null && parkReason === null) return null;
   const title =
     status === 'parked' ? 'Why it is parked' : shownStatus(event) === 'waiting' ? 'Why it is waiting' : 'Last error';
