@@ -55,9 +55,9 @@ const MAX_ATTEMPTS = 5;
 
 /**
  * How long the queues may take to drain. Killing the work function hides its message for 18 seconds, and that can
- * happen to a message several times.
+ * happen to a message several times. An event whose step is still being recorded at the time limit also waits a minute.
  */
-const DRAIN_MS = 90_000;
+const DRAIN_MS = 150_000;
 
 /** A shorter limit for a run with a guard removed, in which the queues may never drain. */
 const DRAIN_WITHOUT_GUARD_MS = 45_000;

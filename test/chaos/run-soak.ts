@@ -57,7 +57,8 @@ const MAX_INSTANCES = 5;
 
 /** How long deliveries are retried. DynamoDB is down for a few seconds, and longer on a slow machine. */
 const PATIENCE_MS = 60_000;
-const DRAIN_MS = 90_000;
+/** Includes the minute that an event waits if its step is still being recorded at the time limit. */
+const DRAIN_MS = 150_000;
 
 /** @returns The first audit that found a problem, or else the last audit. `undefined` if the run was aborted. */
 export async function runSoak(options: SoakOptions): Promise<SoakResult | undefined> {
