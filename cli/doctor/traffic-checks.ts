@@ -172,6 +172,6 @@ export async function checkEventWarnings(
   const found = listCounts(counts, (count) => count(METRICS.eventWarnings));
   if (found === '') return [ok(check, `none in ${LOOKBACK_DAYS} days`)];
   const orList = ifJson('', `, or run \`${suggest('inbox list --all --contains warnings')}\``);
-  const advice = `Search the logs for ${METRICS.eventWarnings} to find their IDs${orList}. For advice, run: ${suggestInResult('events show', 'ID')}`;
+  const advice = `Search the logs for ${METRICS.eventWarnings} to find their IDs${orList}. Only the log names a work call that came after its handler had returned. For advice, run: ${suggestInResult('events show', 'ID')}`;
   return [warn(check, `events were processed with warnings in the last ${LOOKBACK_DAYS} days (${found}). ${advice}`)];
 }
