@@ -5,7 +5,10 @@
 import type { InboundEvent } from '../../core/event.ts';
 import { once } from '../../core/once.ts';
 
-/** What a template literal makes of a missing value or an object. A wider pattern would change `strictLevel: 2`. */
+/**
+ * What a template literal makes of a missing value or an object. An underscore separates words, as in `order_null`.
+ * The pattern must not grow, because that would change `strictLevel: 2`.
+ */
 export const MISSING_VALUE: RegExp = /(?<![\p{L}\p{N}])(?:undefined|null|NaN)(?![\p{L}\p{N}])|\[object [\w .]+\]/gu;
 
 /** Real text matches in any case, because keys are often converted to lowercase. */

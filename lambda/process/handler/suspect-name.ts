@@ -1,5 +1,4 @@
-/** What a template literal makes of a missing or wrong value. An underscore separates words, as in `order_null`. */
-const MISSING_VALUE = /(?<![\p{L}\p{N}])(?:undefined|null|NaN)(?![\p{L}\p{N}])|\[object Object\]/u;
+import { MISSING_VALUE } from './real-words.ts';
 
 /**
  * Returns a mistake if a name seems to lack the ID that makes it unique. Unrelated events would then share the name,
@@ -9,7 +8,7 @@ export function findSuspectName(
   of: 'work.alsoOnce' | 'order.resource',
   name = '',
 ): { readonly warning: 'suspect-name'; readonly error: Error } | undefined {
-  const [word] = MISSING_VALUE.exec(name) ?? [];
+  const [word] = name.match(MISSING_VALUE) ?? [];
   return word === undefined
     ? undefined
     : { warning: 'suspect-name', error: new Error(`${of}: the name contains "${word}"`) };

@@ -18,7 +18,7 @@ describe.each([
   ['an alsoOnce name', naming],
   ['an order.resource', ordering],
 ])('%s', (_what, ruleOf) => {
-  it.each(['paid:undefined', 'null', 'order_NaN_7', 'paid:[object Object]'])(
+  it.each(['paid:undefined', 'null', 'order_NaN_7', 'paid:[object Object]', 'order:[object Promise]'])(
     'raises suspect-name for %s, but commits under strict',
     async (name) => {
       captureWarnings();
