@@ -14,14 +14,15 @@ export const triageIssue: Handler<EmitterWebhookEvent<'issues.opened'>['payload'
     await work.step('label', async () => {
       const { appId, privateKey } = JSON.parse(await secret('githubApp'));
       const auth = { appId, privateKey, installationId: installation.id };
-      const octokit = new Octokit({ authStrategy: createAppAuth, auth });
+      // Give a short timeout only to calls that are safe to repeat. GitHub may still act on an aborted request.
+      const request = { signal: AbortSignal.timeout(5000) };
+      const octokit = new Octokit({ authStrategy: createAppAuth, auth, request });
       try {
         await octokit.request('POST /repos/{owner}/{repo}/issues/{issue_number}/labels', {
           owner: repository.owner.login,
           repo: repository.name,
           issue_number: issue.number,
           labels: ['needs-triage'],
-          request: { signal: work.signal },
         });
       } catch (error) {
         if (!isGone(error)) throw error;

@@ -82,6 +82,22 @@ test("an event is retried, then parked, if the credentials are another App's", a
   assert.deepEqual(receiver.items('repositories'), []);
 });
 
+test('the requests for the token and the label share one timeout', async (t) => {
+  const signals: unknown[] = [];
+  t.mock.method(globalThis, 'fetch', async (_url: string, { signal }: RequestInit) => {
+    signals.push(signal);
+    return Response.json({ token: 'test', expires_at: '2099-01-01T00:00:00Z' });
+  });
+  const receiver = await createReceiver();
+  t.after(receiver.close);
+
+  await receiver.send('github', opened, delivery);
+  await receiver.drain();
+
+  assert.ok(signals[0] instanceof AbortSignal);
+  assert.equal(signals[1], signals[0]);
+});
+
 test('a GitHub outage is reported to Sentry and retried', async (t) => {
   const reports: unknown[] = [];
   Sentry.init({

@@ -1,12 +1,14 @@
 import { secret } from 'oncehook';
 import Stripe from 'stripe';
 
+/** Only a call that is harmless to repeat gets a short timeout. Give a write its step's idempotency key, and let it wait. */
+const READ_TIMEOUT_MS = 5000;
+
 /** Creates the client on use instead of at import, because the key is not available when the CDK loads this module. */
 const stripeApi = async (): Promise<Stripe> =>
   new Stripe(await secret('stripeKey'), {
     httpClient: Stripe.createFetchHttpClient(),
-    // Fail before the function times out. Oncehook does the retrying.
-    timeout: 5000,
+    // Oncehook does the retrying.
     maxNetworkRetries: 0,
   });
 
@@ -21,4 +23,6 @@ export const currentSubscription = async (
   copy: Stripe.Subscription,
   stripeAccount: string | undefined,
 ): Promise<Stripe.Subscription> =>
-  isSample(copy.id) ? copy : (await stripeApi()).subscriptions.retrieve(copy.id, {}, { stripeAccount });
+  isSample(copy.id)
+    ? copy
+    : (await stripeApi()).subscriptions.retrieve(copy.id, {}, { stripeAccount, timeout: READ_TIMEOUT_MS });
