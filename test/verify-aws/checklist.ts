@@ -8,6 +8,7 @@ export const CHECKS = [
   'concurrent duplicates',
   'killed handler',
   'timed-out handler',
+  'hanging handler',
   'consumer',
   'publish',
   'tenant',

@@ -7,7 +7,7 @@ import type { Waits } from './waits.ts';
 export interface TestEvent extends Credit {
   readonly id: string;
   /** Selects the handler. */
-  readonly type: 'credit' | 'kill' | 'timeout' | 'park' | 'emit' | 'publish';
+  readonly type: 'credit' | 'kill' | 'timeout' | 'hang' | 'park' | 'emit' | 'publish';
 }
 
 export interface Reply {

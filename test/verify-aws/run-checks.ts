@@ -6,6 +6,7 @@ import {
   checkCrash,
   checkDuplicates,
   checkFinalBalances,
+  checkHang,
   checkTenant,
   checkWrongSignature,
 } from './checks/deliveries.ts';
@@ -42,6 +43,7 @@ export async function runChecks(deps: ReceiverDeps, { run }: Checklist): Promise
     run('parking', () => checkParking(receiver, parked)),
     run('killed handler', () => checkCrash(receiver, 'kill')),
     run('timed-out handler', () => checkCrash(receiver, 'timeout')),
+    run('hanging handler', () => checkHang(receiver)),
     run('consumer', () => checkConsumer(receiver)),
     run('publish', () => checkPublish(receiver)),
     run('wrong signature', () => checkWrongSignature(receiver)),

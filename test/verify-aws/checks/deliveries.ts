@@ -38,6 +38,19 @@ export async function checkCrash({ url, accept, expectBalance }: Receiver, type:
   return `Attempt ${attempt} applied the event once.`;
 }
 
+/**
+ * The first attempt waits in a step until Lambda ends it. It counts as a failure only if its note reached DynamoDB in time,
+ * and otherwise as a crash.
+ */
+export async function checkHang({ url, accept, read, expectBalance }: Receiver): Promise<string> {
+  const event = newEvent('hang', 'hang');
+  await accept(url('inline'), event);
+  await expectBalance(event.account, event.amount);
+  const row = await read(`inline#${event.id}`, 'InboxTableName');
+  ensure(Number(row?.['failures']) > 0, 'The attempt counted as a crash, so its note was not written in time.');
+  return 'The attempt noted its timeout before Lambda ended it, and a retry applied the event once.';
+}
+
 export async function checkConsumer({ url, accept, expectBalance }: Receiver): Promise<string> {
   const event = newEvent('emit', 'consumed');
   await Promise.all([accept(url('queued'), event), accept(url('queued'), event)]);

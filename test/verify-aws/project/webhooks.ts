@@ -3,6 +3,7 @@ import {
   defineSources,
   type FindTenant,
   type Handler,
+  hours,
   type MessageHandler,
   onceConsumer,
   Permanent,
@@ -38,8 +39,13 @@ const getKilled: Handler<Credit> = async ({ body }, work) => {
 
 const timeOut: Handler<Credit> = async ({ body }, work) => {
   add(work, body);
-  // Blocks the thread. If the handler only waited, Oncehook would end the attempt before Lambda does.
+  // Blocks the thread, so the attempt leaves no note.
   if (work.attempt === 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000);
+};
+
+const hang: Handler<Credit> = async ({ body }, work) => {
+  add(work, body);
+  if (work.attempt === 1) await work.step('hang', () => new Promise<void>((resolve) => setTimeout(resolve, 600_000)));
 };
 
 const parkUntilFixed: Handler<Credit> = async ({ body }, work) => {
@@ -69,6 +75,7 @@ export const sources = defineSources({
       credit,
       kill: getKilled,
       timeout: timeOut,
+      hang: { handle: hang, retryFor: hours(1) },
       park: parkUntilFixed,
       publish: publish(['bus', 'queue']),
     },

@@ -79,7 +79,7 @@ describe('in a bootstrapped account', () => {
       'alarm expressions',
       'dead-letter alarm',
     ]);
-    expect(checksThat('pass')).toHaveLength(21);
+    expect(checksThat('pass')).toHaveLength(22);
     expect(readFileSync(report, 'utf8')).toMatch(/^# Oncehook \S+ on MiniStack, not on AWS\n/);
     expect(readFileSync(report, 'utf8')).not.toMatch(/111122223333|arn:|whsec_|:\/\//);
     expect(await inventory()).toEqual(before);
