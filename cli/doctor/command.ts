@@ -35,7 +35,11 @@ The secrets and probes of a source with findTenant are not checked.
 
 --deep replaces the probes with a self-test. It runs none of your handlers or hooks, and deletes its
 events afterward. Each forwarding URL gets one request without an event. It also needs the policy in
-the stack output SelfTestPolicyArn.
+the stack output SelfTestPolicyArn. A function that cannot load fires its error alarm.
+
+A source fails if three or more of its signatures or events failed, and none succeeded, or if one
+event could not reach PostgreSQL. Failures stop counting after 15 minutes, or when you deploy the
+stack or change its signing secrets, but not when you redeploy an application that it forwards to.
 
 Exit codes:
   0  no check failed; there may be warnings

@@ -56,6 +56,7 @@ const LIST_HELP = `
 --payload-value ignores case, reads every payload that the other filters leave, and needs the policy in the
 stack output HistoryPayloadPolicyArn.
 Each filter takes one value. Times are ISO 8601 or Unix time; --to includes the whole last unit typed.
+Time filters match a repair by its event's receipt. With --source repair:NAME:SOURCE, they also match when it was queued.
 An "archived" event no longer has an inbox row, and so no release. An "expired" event was dropped as too old.
 ${EXIT_CODES}
   2  --payload-value may have missed events, for example because a payload is unreadable
@@ -68,6 +69,7 @@ Examples:
   npx oncehook events list --release 3f9a1c --last 7d`;
 
 const SHOW_HELP = `
+The timeline omits the response to an attempt that crashed, and duplicates that changed nothing. The logs have every duplicate.
 --body, --responses and --effects need the policy in the stack output HistoryPayloadPolicyArn.
 ${EXIT_CODES}
 
