@@ -1,4 +1,4 @@
-"""Prints the emulated account's resources, log lines and balances as JSON, as each service reports them."""
+"""Prints the emulated account's resources, log lines, widgets and balances as JSON, as each service reports them."""
 
 import json
 import os
@@ -43,4 +43,10 @@ accounts = [
     if "Accounts" in table
     for item in read("dynamodb", "scan", "Items", TableName=table)
 ]
-print(json.dumps({"resources": resources, "log": "\n".join(log), "accounts": accounts}))
+cloudwatch = session.create_client("cloudwatch", os.environ["AWS_REGION"])
+widgets = [
+    widget
+    for name in resources["list_dashboards"]
+    for widget in json.loads(cloudwatch.get_dashboard(DashboardName=name)["DashboardBody"])["widgets"]
+]
+print(json.dumps({"resources": resources, "log": "\n".join(log), "widgets": widgets, "accounts": accounts}))

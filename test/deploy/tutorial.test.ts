@@ -60,6 +60,7 @@ interface Account {
   /** The names that each list operation returns. */
   readonly resources: Readonly<Record<string, readonly string[]>>;
   readonly log: string;
+  readonly widgets: readonly { readonly properties: { readonly metrics?: readonly unknown[][] } }[];
   readonly accounts: readonly object[];
 }
 
@@ -97,6 +98,10 @@ it("the README's project credits each invoice once, and leaves nothing behind", 
 
   const deployed = await run(deploy);
   expect(deployed).not.toContain('accepts only test-mode events');
+  expect(deployed).not.toContain('shell-variables');
+  for (const page of ['README.md', 'cli/init/project/README.md']) {
+    expect(codeOf(page)).toContain(/\w+DashboardUrl/.exec(deployed)?.[0]);
+  }
   const [, url = ''] = /WebhookUrlStripe = (\S+)/.exec(deployed) ?? [];
   await run(setSecret);
 
@@ -105,13 +110,17 @@ it("the README's project credits each invoice once, and leaves nothing behind", 
   expect(await deliver(url, { ...first, pending_webhooks: 0 })).toMatchObject({ outcome: 'duplicate' });
   expect(await deliver(url, paid('usd', 1500))).toMatchObject({ outcome: 'processed' });
   expect(await deliver(url, { ...paid('jpy', 700), livemode: true })).not.toMatchObject({ outcome: 'processed' });
-  expect(await run(stats)).toContain('Dedup hits');
+  // MiniStack does not extract metrics from logs, so it behaves like a CloudWatch that lags.
+  expect(await run(stats)).toMatch(/Dedup hits: 0.*about two minutes/s);
 
   const receipts = async () => (await readAccount()).log.match(/(?<=Receipt for )\w+: \d+ \w+/g)?.toSorted();
   await expect.poll(receipts, POLLING).toEqual(['cus_1: 1500 usd', 'cus_1: 4900 eur']);
-  const { accounts, log, resources } = await readAccount();
+  const { accounts, log, resources, widgets } = await readAccount();
   expect(accounts).toEqual([{ accountId: { S: 'cus_1' }, balance_eur: { N: '4900' }, balance_usd: { N: '1500' } }]);
-  expect(log).toContain('"outcome":"duplicate"');
+  const [namespace, metric] = widgets[0]?.properties.metrics?.[0] ?? [];
+  const hits = log.split('\n').filter((line) => line.includes(`"${metric}":1`));
+  expect(hits).toEqual([expect.stringContaining('"outcome":"duplicate"')]);
+  expect(hits[0]).toContain(`"Namespace":"${namespace}"`);
   expect(log).not.toMatch(/a duplicate has a different|share an ID/);
   for (const [list, names] of Object.entries(resources)) expect(names, list).not.toEqual(bootstrapped[list]);
 
@@ -119,12 +128,12 @@ it("the README's project credits each invoice once, and leaves nothing behind", 
   expect((await readAccount()).resources).toEqual(bootstrapped);
 });
 
-async function runCommands(block: string): Promise<void> {
-  for (const step of block.split(/\n(?=[^#])/)) {
-    const [command = '', output = ''] = step.trim().split('\n# ');
-    if ([INIT, 'cd ../my-webhooks', ...SET_UP].includes(command)) continue;
-    expect(await run(command), command).toContain(output);
+async function runCommands(block: string): Promise<string> {
+  let output = '';
+  for (const command of block.trim().split('\n')) {
+    if (![INIT, 'cd ../my-webhooks', ...SET_UP].includes(command)) output += await run(command);
   }
+  return output;
 }
 
 /** The rows of `revenue` that the console's Tables page loads. */
@@ -149,10 +158,12 @@ async function applyDiff(block: string): Promise<void> {
 }
 
 it('the tutorial works as printed, and leaves nothing behind', { timeout: 900_000 }, async () => {
+  let output = '';
   for (const { language, file, code } of blocksOf(TUTORIAL)) {
     if (file !== undefined) writeFileSync(join(cwd, file), code);
     else if (language === 'diff') await applyDiff(code);
-    else if (language === 'sh') await runCommands(code);
+    else if (language === 'sh') output = await runCommands(code);
+    else if (language === 'text') for (const line of code.trim().split('\n')) expect(output).toContain(line);
     else expect.unreachable(`Cannot run this block:\n${code}`);
   }
 
