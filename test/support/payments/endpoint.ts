@@ -43,7 +43,7 @@ export async function createEndpoint(
 ): Promise<Endpoint> {
   const repairs = defineSources(
     { corrections: { provider: stripe(), olderThanWindow: 'process', on: { '*': repair } } },
-    { strict: true },
+    { strictLevel: 2 },
   );
   const receipts: object[] = [];
   const warnings: string[] = [];
