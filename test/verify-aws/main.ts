@@ -1,4 +1,4 @@
-/** `npm run verify:aws`. See `docs/guides/verify-aws.md`. */
+/** `npm run verify:aws`. See `docs/guides/deploy.md#verify-oncehook-on-aws`. */
 import { setMaxListeners } from 'node:events';
 import { parseArgs } from 'node:util';
 import { createProcessTerminal } from '../../cli/terminal/terminal.ts';
