@@ -43,7 +43,8 @@ export function createTraffic(m: Awaited<ReturnType<typeof aCheckout>>, seed: st
       return send(payment.account, refund(`re_${sent.size}`, 200), { payment_intent: `pi_${payment.id}` });
     },
     plan(account = anyOf(model)) {
-      const tier = random.between(1, 50) * 1000 + sent.size;
+      // Half of the plans are the newest so far, and the others usually arrive too late.
+      const tier = random.pick([1000, 2000]) + sent.size;
       account.tier = Math.max(account.tier, tier);
       return send(account, { type: 'plan.updated', data: { object: { tier } } });
     },
