@@ -4,11 +4,9 @@ import { shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { mismatchAdvice } from './mismatch-advice.ts';
 
-/** Makes the commands in advice reach the target of the running command. Advice never quotes user data. */
-const withTarget = (advice: string): string =>
-  advice.replaceAll(/(?<=`)npx oncehook ([^`]+)/g, (_all, command: string) => suggest(command));
-
-export const adviceWithTarget = (warning: string): string => withTarget(adviceFor(warning));
+/** A warning's advice, whose commands reach the target of the running command. Advice never quotes user data. */
+export const adviceWithTarget = (warning: string): string =>
+  adviceFor(warning).replaceAll(/(?<=`)npx oncehook ([^`]+)/g, (_all, command: string) => suggest(command));
 
 /** A warning and its advice, as labeled lines of `events show` and `inbox show`. */
 export const warningAsLines = (warning: string): readonly (readonly [label: string, text: string])[] =>
@@ -16,7 +14,7 @@ export const warningAsLines = (warning: string): readonly (readonly [label: stri
     .split('\n')
     .map((line, n) => (n === 0 ? ['warning', `${warning}: ${line}`] : ['', line]));
 
-/** The advice for a parked `TwinMismatch` and its two commands, as labeled lines. */
+/** The advice for a parked `TwinMismatch` and its commands, as labeled lines. */
 export function mismatchAsLines(
   { source, eventId, status }: Readonly<Record<'source' | 'eventId' | 'status', string>>,
   error: Parameters<typeof mismatchAdvice>[1],
@@ -28,8 +26,10 @@ export function mismatchAsLines(
       ? `--queue outbox --id ${shellWord(eventId)}`
       : `--id ${shellWord(`${source}#${eventId}`)}`;
   return [
-    ...advice.map((line, n) => [n === 0 ? 'advice' : '', withTarget(line)] as const),
+    ...advice.map((line, n) => [n === 0 ? 'advice' : '', line] as const),
     ['to discard', suggest(`dlq discard ${selection} --reason TEXT`)],
     ['to redrive', suggest(`dlq redrive ${selection}`)],
+    ['for step 5', suggest('inbox list --all --status superseded --json')],
+    ['', suggest('events replay --reason TEXT', 'SOURCE', 'ID')],
   ];
 }
