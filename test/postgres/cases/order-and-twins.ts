@@ -26,8 +26,8 @@ const twin = (f: Fixture): Handler<Body> =>
   });
 
 /** Names its change with facts, and credits it only if the event's sequence is above 0. */
-async function payAfterEmptyRun(f: Fixture): Promise<unknown> {
-  const handle = f.db.handler<Body>(async ({ body }, work) => {
+async function payAfterEmptyRun(f: Fixture, db = f.db): Promise<unknown> {
+  const handle = db.handler<Body>(async ({ body }, work) => {
     work.alsoOnce('payment', { amount: 10 });
     await afterCommit(() => {});
     if (body.sequence > 0) await f.library.credit(work.tx, 'a', 10);
@@ -37,6 +37,14 @@ async function payAfterEmptyRun(f: Fixture): Promise<unknown> {
 }
 
 export const ORDER_CASES = {
+  async 'leaves the name of an empty run free under repeatable read'(f) {
+    expect(await payAfterEmptyRun(f, f.instance({ isolation: 'repeatable read' }))).toBe(10);
+  },
+
+  async 'leaves the name of an empty run free under serializable'(f) {
+    expect(await payAfterEmptyRun(f, f.instance({ isolation: 'serializable' }))).toBe(10);
+  },
+
   async 'leaves the name of an empty run free, although it called afterCommit'(f) {
     expect(await payAfterEmptyRun(f)).toBe(10);
   },

@@ -8,12 +8,17 @@ import { blocksOf } from './pages.ts';
 
 const withdrawal = { type: 'withdraw', withdrawalId: 'w1', accountId: 'a', currency: 'eur', amount: 30 };
 
-function aBank() {
-  const sample = blocksOf('docs/guides/handlers.md').find(({ code }) => code.includes('const withdraw'));
+function loadSample(text: string, fetch?: (url: string, request: RequestInit) => Promise<Response>) {
+  const sample = blocksOf('docs/guides/handlers.md').find(({ code }) => code.includes(text));
   const { code } = transformSync(sample?.code ?? '', { loader: 'ts', format: 'cjs' });
   const module: { exports: Record<string, oncehook.Handler> } = { exports: {} };
-  compileFunction(code, ['module', 'require'])(module, () => oncehook);
-  const sources = oncehook.defineSources({ bank: { provider: oncehook.standardWebhooks(), on: module.exports } });
+  compileFunction(code, ['module', 'require', 'fetch'])(module, () => oncehook, fetch);
+  return module.exports;
+}
+
+function aBank() {
+  const on = loadSample('const withdraw');
+  const sources = oncehook.defineSources({ bank: { provider: oncehook.standardWebhooks(), on } }, { strictLevel: 2 });
   return testReceiver({ sources, tables: { accounts: { partitionKey: 'accountId' } } });
 }
 
@@ -39,4 +44,22 @@ it('the withdrawal sample does not debit the twin of a declined withdrawal after
   const { outcome } = await receiver.send('bank', withdrawal);
 
   expect([outcome, receiver.items('accounts')]).toEqual(['duplicate', [{ accountId: 'a', balance_eur: 100 }]]);
+});
+
+it('the consumer sample waits for a slow API that ignores keys, and retries a 409 with the same key', async () => {
+  const keys: unknown[] = [];
+  const { consumer } = loadSample('const sendReceipt', async (_url, { headers, signal }) => {
+    keys.push(new Headers(headers).get('idempotency-key'));
+    // This API acts, but responds later than any timeout.
+    if (signal !== undefined) throw new Error('timed out');
+    return new Response(null, { status: keys.length === 1 ? 409 : 200 });
+  });
+  const paid: oncehook.Handler = async (_event, work) => work.emit('receipt.requested', {});
+  const sources = oncehook.defineSources({ shop: { provider: oncehook.standardWebhooks(), on: { paid } } });
+  await using receiver = await testReceiver({ sources, consumer: Object(consumer) });
+
+  await receiver.send('shop', { type: 'paid' });
+  await receiver.drain();
+
+  expect([keys, receiver.parked]).toEqual([[expect.any(String), keys[0]], []]);
 });
