@@ -48,7 +48,7 @@ export function describeStrictLevel(servers: () => Servers, library: SharedClien
         kind: 'parked',
         reason: 'permanent',
         error: {
-          message: expect.stringContaining('set a savepoint'),
+          message: expect.stringContaining('SAVEPOINT'),
           ...line,
         },
       });
@@ -85,6 +85,19 @@ export function describeStrictLevel(servers: () => Servers, library: SharedClien
 
       expect(kinds).toEqual(['parked', 'parked', 'processed', 'processed']);
       expect(await ids()).toEqual(['early', 'late']);
+    });
+
+    it('still takes a name without facts for a run that acts only outside the transaction', async () => {
+      const { db, send } = await start();
+      const paid: string[] = [];
+      const handle = db.handler({
+        prepare: async (_event, work) => work.alsoOnce('payment'),
+        apply: async ({ id }) => void paid.push(id),
+      });
+
+      for (const id of ['first', 'twin']) await send(id, handle);
+
+      expect(paid).toEqual(['first']);
     });
 
     it('leaves the name of an empty run free', async () => {

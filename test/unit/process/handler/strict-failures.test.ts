@@ -66,6 +66,27 @@ describe('after a step has failed', () => {
     expect([attempted.outcome, attempted.steps]).toEqual([outcome, {}]);
   });
 
+  it('parks however soon the handler returns, if it did not await the step', async () => {
+    for (let turns = 0; turns < 20; turns += 1) {
+      const handle: Handler = async (event, work) => {
+        void swallow(event, work);
+        for (let turn = 0; turn < turns; turn += 1) await Promise.resolve();
+      };
+
+      expect([turns, (await attempt(handle, { body: {} }, LEVEL)).outcome]).toEqual([turns, 'permanent']);
+    }
+  });
+
+  it('starts no fallback for a step whose result was too large, even if rejected-work is ignored', async () => {
+    const handle: Handler = async (_event, work) => {
+      await work.step('a', async () => 'x'.repeat(40_000)).catch(() => work.step('b', async () => 1));
+    };
+
+    const { outcome, steps } = await attempt(handle, { body: {} }, { ...LEVEL, ignoreWarnings: ['rejected-work'] });
+
+    expect([outcome, Object.keys(steps)]).toEqual(['permanent', ['a']]);
+  });
+
   it('commits under strict alone', async () => {
     expect(await attempt(swallow, { body: {} }, { strict: true })).toMatchObject({ outcome: 'committed' });
   });

@@ -105,6 +105,12 @@ describe('the word "null" in a key', () => {
     expect(await run(use)).toMatchObject({ outcome });
   });
 
+  it("is allowed by a message's group", async () => {
+    const consumer = onceConsumer(async ({ group }, work) => work.write(remove(group)), LEVEL);
+
+    expect(await attemptMessage(consumer, { payload: {}, group: 'null' })).toMatchObject({ outcome: 'committed' });
+  });
+
   it('is allowed in the name of a step that has already run', async () => {
     const pay = (work: Work) => work.step('pay-null', async () => expect.unreachable());
 
