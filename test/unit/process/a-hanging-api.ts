@@ -28,12 +28,13 @@ export const PLACES = ['inline', 'queued', 'message', 'repair', 'hook'] as const
 
 /** The stack's defaults. A queue hides a received message for six timeouts of its function. */
 const RECEIVE_TIMEOUT = seconds(10);
-const READERS = [
-  { name: 'work', url: CONFIG.eventsQueueUrl, timeout: seconds(120), maxReceives: MAX_RECEIVES.events },
-  { name: 'consume', url: CONFIG.outboxQueueUrl, timeout: seconds(30), maxReceives: MAX_RECEIVES.consumer },
-] as const;
+const readersOf = (outboxUrl: string) =>
+  [
+    { name: 'work', url: CONFIG.eventsQueueUrl, timeout: seconds(120), maxReceives: MAX_RECEIVES.events },
+    { name: 'consume', url: outboxUrl, timeout: seconds(30), maxReceives: MAX_RECEIVES.consumer },
+  ] as const;
 
-const SECRET = 'a secret of the ledger';
+export const SECRET = 'a secret of the ledger';
 
 type Definition = Parameters<Awaited<ReturnType<typeof aMailer>>['release']>[1];
 
@@ -44,6 +45,7 @@ interface Options {
   /** Makes `alreadyDone` find a call this long after the time limit of its function. */
   readonly foundAfterMs?: number;
   readonly seed?: number;
+  readonly isFifo?: boolean;
 }
 
 /**
@@ -52,7 +54,10 @@ interface Options {
  */
 export async function aHangingApi(place: (typeof PLACES)[number], options: Options = {}) {
   const { retries = { retryFor: hours(20) }, maxAttempts = 5, foundAfterMs = Infinity, seed = 1 } = options;
-  const h = await aMailer();
+  const { isFifo = false } = options;
+  const h = await aMailer({ isFifo });
+  const suffix = isFifo ? '.fifo' : '';
+  const urls = { outboxQueueUrl: CONFIG.outboxQueueUrl + suffix, outboxDlqUrl: CONFIG.outboxDlqUrl + suffix };
   const { clock, queues } = h;
   let running = { endsAt: clock.now(), stop: () => {} };
 
@@ -78,7 +83,7 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
   const definitions: Record<typeof place, Definition> = {
     inline: { on: { paid } },
     queued: { on: { paid }, process: 'queued' },
-    message: { on: { paid: async (_event, work) => void work.emit('charge', {}) } },
+    message: { on: { paid: async (_event, work) => void work.emit('charge', {}, { group: 'all' }) } },
     repair: { on: { paid: async () => {} }, repairs: { missed: { paid } } },
     hook: { on: { paid: credit } },
   };
@@ -88,7 +93,7 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
   function functionsOf(runtime: typeof CURRENT, changes: Definition = {}) {
     const definition = { on: {}, ...definitions[place], ...retries, ...changes };
     h.release('v1', definition);
-    const config = { ...CONFIG, maxAttempts, release: 'v1' };
+    const config = { ...CONFIG, ...urls, outboxFifo: isFifo, maxAttempts, release: 'v1' };
     const parts = {
       sources: runtime.defineSources(
         { ledger: { provider: runtime.hmac(SHOP), ...definition } },
@@ -132,17 +137,22 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
     return undefined;
   }
 
-  /** Delivers the event `e1`, and returns the status of the response. */
-  async function deliver(): Promise<number> {
-    const body = JSON.stringify({ id: 'e1', type: 'paid' });
+  /** Delivers a payload, and returns the status of the response. */
+  async function send(payload: object, path = 'ledger'): Promise<number> {
+    const body = JSON.stringify(payload);
     const headers = signDelivery(hmac(SHOP).scheme, SECRET, { id: '', timestamp: 0 as never, body: Buffer.from(body) });
-    const request = toApiEvent('ledger', { body, headers });
+    const request = toApiEvent(path, { body, headers });
     return (await invoke(RECEIVE_TIMEOUT, (invocation) => functions.receive(request, invocation)))?.statusCode ?? 503;
   }
+  const deliver = () => send({ id: 'e1', type: 'paid' });
+
+  /** All messages of the FIFO queue are in one group. */
+  const unblocked = (url: string) => queues.messages(url).slice(0, url.endsWith('.fifo') ? 1 : undefined);
 
   /** Gives the next message to its function, if one is visible by `until`. */
   async function next(until = Infinity): Promise<boolean> {
-    const [due] = READERS.flatMap((reader) => queues.messages(reader.url).map((each) => ({ ...each, ...reader })))
+    const [due] = readersOf(urls.outboxQueueUrl)
+      .flatMap((reader) => unblocked(reader.url).map((each) => ({ ...each, ...reader })))
       .filter(({ visibleAt }) => visibleAt <= until)
       .toSorted((a, b) => a.visibleAt - b.visibleAt);
     if (due === undefined) return false;
@@ -158,6 +168,8 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
     ...h,
     api,
     charge,
+    paid,
+    send,
     deliver,
     next,
     deploy(runtime: typeof CURRENT, changes?: Definition): void {
@@ -180,7 +192,7 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
     /** The reason of each dead letter. */
     reasons: () => [
       ...h.parked().map(({ parked }) => parked?.reason),
-      ...queues.messages(CONFIG.outboxDlqUrl).map(({ attributes }) => attributes['reason']),
+      ...queues.messages(urls.outboxDlqUrl).map(({ attributes }) => attributes['reason']),
     ],
   };
 }
