@@ -115,7 +115,9 @@ function statusConsequence(row: InboxRow, processedAt: string | undefined, hasOr
     case 'running':
     case 'crashed':
     case 'parking':
-      return ['The last attempt timed out or crashed. If it is still running, it loses its claim.'];
+      return [
+        'The last attempt timed out or crashed. If it is still running, it loses its claim. Its remote calls may still act.',
+      ];
     case 'cleared':
       return [];
     default:

@@ -45,9 +45,12 @@ function skipIn(command: MessageCommand, state: MessageState): Skip {
     case 'no-row':
     case 'emitted':
     case 'failed':
-    case 'crashed':
     case 'cleared':
       return isPark ? MAY_BE_CONSUMED : expected('queued for an attempt');
+    case 'crashed':
+      return isPark
+        ? MAY_BE_CONSUMED
+        : expected('timed out or crashed. Run the command again once its status is failed');
     case 'held':
     case 'parked':
       return expected(

@@ -56,3 +56,19 @@ it.each(['retry', 'park --reason stop'])('events %s says that it skips a timeout
   await h.next();
   expect(await run()).toMatch(/^1 event to /m);
 });
+
+it('events retry --messages does not promise an attempt to a message whose timeout is not yet reported', async () => {
+  const h = await aHangingApi('message');
+  await h.start();
+  h.clock.advance(2000);
+
+  expect((await h.run('events retry --messages --all --yes')).notes).toContain('again once its status is failed');
+});
+
+it('events replay warns that a timed-out call may still act', async () => {
+  const h = await aHangingApi('inline');
+  await h.start();
+  h.clock.advance(2000);
+
+  expect((await h.run('events replay ledger e1 --reason stuck --yes')).notes).toContain('remote calls may still act');
+});
