@@ -103,6 +103,21 @@ it.each(['payments', 'purchases'])('refuses a database with an earlier ledger in
   expect(await tableNames()).toEqual([table, 'spends']);
 });
 
+it('fails if only the migrations table of an earlier ledger remains, and works once that is dropped', async () => {
+  const project = aProject();
+  migrateLedger(project);
+  await client.query('drop schema ledger cascade');
+
+  expect(migrateLedger(project)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('drizzle.ledger_migrations'),
+  });
+
+  await client.query('drop table drizzle.ledger_migrations');
+  expect(migrateLedger(project)).toMatchObject({ status: 0, stderr: '' });
+  expect(await tableNames()).toContain('payments');
+});
+
 it.each(['', '&sslmode=verify-full', '&sslmode=require&uselibpqcompat=true'])(
   'verifies the server with the trusted authorities for sslrootcert=system%s',
   (query) => {

@@ -4,6 +4,7 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import { migrate } from 'drizzle-orm/node-postgres/migrator';
 import { Client } from 'pg';
 import { connectionSettings } from '../lambda/connection.ts';
+import { ledgerSchema } from '../lambda/schema.ts';
 
 const databaseUrl = process.env['DATABASE_URL'] ?? '';
 if (!/^postgres(ql)?:\/\//.test(databaseUrl)) {
@@ -37,6 +38,11 @@ Use another database, or keep the earlier project's lambda/schema.ts, drizzle/ a
   // Drizzle skips migrations that are older than this table's newest row, so your application must not share the table.
   // Never change the name after the first migration, or all migrations run again.
   await migrate(drizzle(client), { migrationsFolder: 'drizzle', migrationsTable: 'ledger_migrations' });
+  const { schemaName } = ledgerSchema;
+  if ((await client.query('select from pg_namespace where nspname = $1', [schemaName])).rows.length === 0) {
+    throw new Error(`The schema ${schemaName} was not created, because drizzle.ledger_migrations lists an earlier ledger's migrations.
+If you deleted that ledger to start again, drop that table too. Otherwise, use another database.`);
+  }
   await client.end();
 } catch (error) {
   const reason = String((error instanceof Error && error.cause) || error);
