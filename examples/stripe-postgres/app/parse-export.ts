@@ -66,6 +66,12 @@ function parsePayment(paymentId: string, payment: Payment): ImportedPayment {
   for (const [id, isWon] of entriesOf(disputes, `${field}.disputes`, DISPUTE)) {
     check(typeof isWon === 'boolean', `${field}.disputes.${id}`, 'true if it was won, or else false');
   }
+  // The payment's next event would book the difference, and a repeated import could not correct it.
+  check(
+    granted === credits || Object.keys({ ...refunds, ...disputes }).length > 0,
+    `${field}.granted`,
+    'equal to pack.credits, unless the payment lists a refund or dispute',
+  );
   return { pack: { accountId, credits, amount }, refunds: { ...refunds }, disputes: { ...disputes }, granted };
 }
 

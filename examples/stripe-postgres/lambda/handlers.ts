@@ -67,13 +67,12 @@ export const onRefund: HandlerOf<Stripe.Refund> = async ({ body }, work) => {
     else refunds[id] ??= amount;
     if (refunds[id] === 0) return;
 
+    const remedy = 'Import the payment again with its price and its refunds in minor units, and redrive.';
     if (pack !== undefined && amount > pack.amount) {
-      const remedy = 'Import the payment again with its price in minor units, and redrive.';
       throw new Permanent(`Refund ${id} exceeds the recorded price of ${paymentId}. ${remedy}`);
     }
     if (refunds[id] !== amount) {
-      const remedy = `If the price is wrong too, import the payment again. Otherwise, correct only refunds.${id} in its record.`;
-      throw new Permanent(`Refund ${id} of ${paymentId} was recorded with another amount. ${remedy} Then redrive.`);
+      throw new Permanent(`Refund ${id} of ${paymentId} was recorded with another amount. ${remedy}`);
     }
   };
   return record(work, paymentId, addRefund, `refund ${id}`);
