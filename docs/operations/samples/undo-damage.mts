@@ -70,6 +70,7 @@ export async function undoDamage(
   if (totals.size === 0) print('The copies are equal. Check their restore times.');
   if (incident.apply !== true) print('This was a preview. Add `apply: true` to write.');
   print('Not checked: writes that the first copy lacks and the script destroyed, and damage outside the two times.');
+  print('Not checked: damaged items that have their old value again in the second copy, as after a repeated payment.');
 }
 
 const read = async (db: DynamoDB, TableName: string, Key: Item): Promise<Item | undefined> =>
@@ -154,7 +155,9 @@ function buildUndo(TableName: string, change: Change): TransactWriteItem {
 }
 
 const changedNames = ({ key, before, after }: Change): readonly string[] =>
-  Object.keys({ ...before, ...after }).filter((name) => !Object.hasOwn(key, name) && !isEqual(before?.[name], after?.[name]));
+  Object.keys({ ...before, ...after }).filter(
+    (name) => !Object.hasOwn(key, name) && !isEqual(before?.[name], after?.[name]),
+  );
 
 const pick = (item: Item, names: readonly string[]): Item =>
   Object.fromEntries(names.flatMap((name) => (item[name] === undefined ? [] : [[name, item[name]]])));
