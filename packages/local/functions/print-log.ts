@@ -23,7 +23,8 @@ const IN_PROGRESS = 'another attempt has this event, so the handler did not run'
  */
 export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefined {
   const { fields, functionKey } = entry;
-  const text = escapeControls(fields === undefined ? shorten(entry.text, MAX_RAW_CHARACTERS) : entry.text);
+  const isRawOutput = fields === undefined && entry.from === 'function' && functionKey !== 'bus';
+  const text = escapeControls(isRawOutput ? shorten(entry.text, MAX_RAW_CHARACTERS) : entry.text);
   if (fields === undefined) return `${functionKey}  ${entry.from === 'platform' ? paint('red', text) : text}`;
   const outcome = readOutcomeLine(entry);
   if (outcome !== undefined)

@@ -22,6 +22,7 @@ describe('formatLogEntry', () => {
     const long = 'a;'.repeat(20_500);
 
     expect(printed(long)).toBe(`receive  ${long.slice(0, 499)}…`);
+    expect(printed(long, 'platform')).toContain(long);
     expect(printed(JSON.stringify({ level: 'INFO', message: long }))).toContain(long);
   });
 
