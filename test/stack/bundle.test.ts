@@ -174,6 +174,7 @@ describe('the receive function', () => {
 
     const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
     expect(Buffer.byteLength(bundle)).toBeLessThanOrEqual(460 * 1024);
+    expect(bundle.includes('List the events that did nothing'), "has the CLI's advice").toBe(false);
     const presets = [...bundle.matchAll(/name:"([a-z0-9-]+)",scheme/g)].map(([, name]) => name);
     expect(presets.toSorted()).toEqual(['github', 'standard-webhooks', 'stripe']);
   });
