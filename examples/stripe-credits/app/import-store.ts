@@ -2,13 +2,19 @@
 import { GetItemCommand, type Update } from '@aws-sdk/client-dynamodb';
 import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
 import type { Payment } from '../lambda/payment.ts';
-import { buildChange, type Ledger, transact } from './ledger.ts';
+import { buildChange, type Ledger, requestKey, transact } from './ledger.ts';
 
 const get = async ({ client }: Ledger, TableName: string, key: Record<string, string>) =>
   (await client.send(new GetItemCommand({ TableName, Key: marshall(key), ConsistentRead: true }))).Item;
 
 export async function hasAccount(ledger: Ledger, accountId: string): Promise<boolean> {
   return (await get(ledger, ledger.accounts, { accountId })) !== undefined;
+}
+
+/** Returns the credits that a request has granted, if it has been applied. */
+export async function readGrant(ledger: Ledger, accountId: string, requestId: string): Promise<number | undefined> {
+  const item = await get(ledger, ledger.payments, { paymentId: requestKey('grant', [accountId, requestId]) });
+  return item && Number(item['granted']?.N);
 }
 
 export async function readPayment(ledger: Ledger, paymentId: string): Promise<Payment | undefined> {

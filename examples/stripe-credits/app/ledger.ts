@@ -62,6 +62,9 @@ export async function transact(
   }
 }
 
+/** The key of a request's record in `payments`, from the IDs of the account and the request. */
+export const requestKey = (kind: 'spend' | 'grant', ids: string[]): string => `${kind}:${JSON.stringify(ids)}`;
+
 /** Changes a balance together with a permanent record of the request. Returns `false` if a spend lacks the credits. */
 export async function applyOnce(ledger: Ledger, kind: 'spend' | 'grant', request: CreditRequest): Promise<boolean> {
   const { accountId, requestId, credits } = request;
@@ -72,7 +75,7 @@ export async function applyOnce(ledger: Ledger, kind: 'spend' | 'grant', request
   const [field, change] = kind === 'spend' ? ['spent', -credits] : ['granted', credits];
   const record: Put = {
     TableName: ledger.payments,
-    Item: { paymentId: { S: `${kind}:${JSON.stringify(ids)}` }, [field]: { N: String(credits) } },
+    Item: { paymentId: { S: requestKey(kind, ids) }, [field]: { N: String(credits) } },
     ConditionExpression: 'attribute_not_exists(paymentId)',
     ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
   };

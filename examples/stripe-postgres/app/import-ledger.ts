@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { creditsDue, isWellFormed, type Payment } from '../lambda/payment.ts';
 import { grant } from './grant.ts';
-import { hasAccount, readPayment, replacePayment } from './import-store.ts';
+import { hasAccount, readGrant, readPayment, replacePayment } from './import-store.ts';
 import type { Ledger } from './ledger.ts';
 import { check, type ImportedPayment, type LedgerExport, parseExport } from './parse-export.ts';
 
@@ -14,11 +14,15 @@ const MAX_ATTEMPTS = 20;
  * Grants each balance under the ID `import`, and records each payment. It is safe to repeat, and to run while refunds
  * and disputes arrive. If the database fails, repeat it. Returns the IDs of the payments that already had a pack.
  *
- * @throws RangeError if the export is malformed, before it writes anything, or if a balance differs from an earlier import's.
+ * @throws RangeError before it writes anything, if the export is malformed or a balance differs from an earlier import's.
  */
 export async function importLedger(ledger: Ledger, exported: LedgerExport): Promise<string[]> {
   const { balances, payments } = parseExport(exported);
-  // This pass only checks the export against the ledger.
+  // These two passes only check the export against the ledger.
+  for (const [accountId, credits] of balances) {
+    const earlier = (await readGrant(ledger, accountId, 'import')) ?? credits;
+    if (earlier !== credits) throw new RangeError(`The balance of ${accountId} was imported with a different amount.`);
+  }
   for (const [paymentId, payment] of payments) {
     const { accountId } = payment.pack;
     const expected = `an account that exists or is in balances. If ${JSON.stringify(accountId)} is an empty account, list it as 0`;
@@ -27,7 +31,7 @@ export async function importLedger(ledger: Ledger, exported: LedgerExport): Prom
     plan(paymentId, await readPayment(ledger, paymentId), payment);
   }
 
-  // Balances go first, so that a changed export fails before it marks more payments as credited.
+  // Balances go first, so that no payment is marked as credited before its balance exists.
   for (const [accountId, credits] of balances) await grant(ledger, { accountId, requestId: 'import', credits });
   const existing: string[] = [];
   for (const [paymentId, payment] of payments) {

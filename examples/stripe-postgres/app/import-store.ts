@@ -1,11 +1,17 @@
 /** The reads and writes of `importLedger`. */
 import { and, eq, sql } from 'drizzle-orm';
 import type { Payment } from '../lambda/payment.ts';
-import { accounts, payments } from '../lambda/schema.ts';
+import { accounts, grants, payments } from '../lambda/schema.ts';
 import { applyChanges, type Ledger } from './ledger.ts';
 
 export async function hasAccount(ledger: Ledger, accountId: string): Promise<boolean> {
   return (await ledger.select().from(accounts).where(eq(accounts.accountId, accountId))).length > 0;
+}
+
+/** Returns the credits that a request has granted, if it has been applied. */
+export async function readGrant(ledger: Ledger, accountId: string, requestId: string): Promise<number | undefined> {
+  const isThisRequest = and(eq(grants.accountId, accountId), eq(grants.requestId, requestId));
+  return (await ledger.select().from(grants).where(isThisRequest))[0]?.credits;
 }
 
 export async function readPayment(ledger: Ledger, paymentId: string): Promise<Payment | undefined> {
