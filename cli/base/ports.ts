@@ -12,6 +12,8 @@ export interface Terminal {
   readonly isInteractive: boolean;
   /** Whether standard output is a terminal rather than a pipe or a file. */
   readonly isOutputTerminal?: boolean;
+  /** Whether standard error, which receives notes and prompts, is a terminal. */
+  readonly isErrorTerminal?: boolean;
   /** Reads all of standard input. */
   readInput(maxBytes: number): Promise<Uint8Array>;
   /** Prompts for one line. @throws UserError when cancelled. */

@@ -16,6 +16,7 @@ export const createProcessTerminal = (): Terminal => ({
     }),
   isInteractive: process.stdin.isTTY === true,
   isOutputTerminal: process.stdout.isTTY === true,
+  isErrorTerminal: process.stderr.isTTY === true,
   readInput: (maxBytes) => readLimited(process.stdin, 'Standard input', maxBytes),
   askHidden: (question) => askLine(question, true),
   ask: (question) => askLine(question, false),

@@ -22,7 +22,8 @@ describe('the prompt of a replay by ID', () => {
         asked = noted.join('\n');
         return 'y';
       }
-      Object.assign(context.terminal, { isInteractive: true, isOutputTerminal: true, ask }, terminal);
+      const streams = { isInteractive: true, isOutputTerminal: true, isErrorTerminal: true };
+      Object.assign(context.terminal, { ...streams, ask }, terminal);
       await run(...REPLAY.split(' '), ...flags);
       return asked ?? noted.join('\n');
     }
@@ -40,7 +41,7 @@ describe('the prompt of a replay by ID', () => {
 
   it.each([
     ['without a terminal', { isInteractive: false }, []],
-    ['if the output is redirected', { isOutputTerminal: false }, []],
+    ['if standard error is redirected', { isErrorTerminal: false }, []],
     ['with --yes', {}, ['--yes']],
   ])('keeps the effects out of logs %s', async (_case, terminal, flags) => {
     expect(await (await aCredit()).shown(terminal, ...flags)).not.toMatch(/Effects|ADD balance/);
