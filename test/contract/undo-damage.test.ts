@@ -140,6 +140,13 @@ describe.each(dynamoStages)('on %s', (_name, createStage) => {
     await expect(a.undo({ after: 'accounts' })).rejects.toThrow('four different tables');
   });
 
+  it.each(['table', 'before', 'after', 'log'])('names the missing table that was given as `%s`', async (field) => {
+    const a = await anAccount();
+    await a.happen();
+
+    await expect(a.undo({ [field]: 'mistyped' })).rejects.toThrow('Cannot find the table "mistyped"');
+  });
+
   it('lists a transaction conflict, fails on a lost response, and can be repeated after both', async () => {
     const a = await anAccount();
     await a.happen();

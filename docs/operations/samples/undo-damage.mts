@@ -55,8 +55,9 @@ export async function undoDamage(
   db: DynamoDB = new DynamoDB(),
   print: (line: string) => void = console.log,
 ): Promise<void> {
-  if (new Set([incident.table, incident.before, incident.after, incident.log]).size < 4)
-    throw new Error('table, before, after and log must be four different tables.');
+  const tables = new Set([incident.table, incident.before, incident.after, incident.log]);
+  if (tables.size < 4) throw new Error('table, before, after and log must be four different tables.');
+  for (const table of tables) await requireTable(db, table);
   const { Table: copy } = await db.describeTable({ TableName: incident.after });
   const run = { ...incident, copyId: `${incident.after} ${copy?.TableId}` };
   const totals = new Map<Result, number>();
@@ -71,6 +72,14 @@ export async function undoDamage(
   if (incident.apply !== true) print('This was a preview. Add `apply: true` to write.');
   print('Not checked: writes that the first copy lacks and the script destroyed, and damage outside the two times.');
   print('Not checked: damaged items that have their old value again in the second copy, as after a repeated payment.');
+}
+
+/** DynamoDB's error for a read does not say which table is missing. */
+async function requireTable(db: DynamoDB, TableName: string): Promise<void> {
+  await db.describeTable({ TableName }).catch((error: Error) => {
+    if (error.name !== 'ResourceNotFoundException') throw error;
+    throw new Error(`Cannot find the table ${JSON.stringify(TableName)} in this account and Region.`);
+  });
 }
 
 const read = async (db: DynamoDB, TableName: string, Key: Item): Promise<Item | undefined> =>
