@@ -72,8 +72,10 @@ it.each([
   await db.override(fromDrizzle(replica.orm));
   await traffic.run(18);
 
-  const [{ code, lost }] = await Promise.all([list(), traffic.run(18)]);
+  const [{ code, lost, stderr }] = await Promise.all([list(), traffic.run(18)]);
 
+  expect((await listLostCommits(m.stage, urlOf(primary.port), start)).stderr).toContain('names the old database');
+  expect(stderr).not.toContain('names the old database');
   expect([code, lost.map(({ source, id }) => `${source}#${id}`).sort()]).toEqual([2, missing.sort()]);
   expect(new Set(lost.map(({ type }) => type))).toEqual(new Set([TYPE, 'refund.updated', 'receipt.requested']));
   expect(lost.map(({ at }) => at)).toEqual(lost.map(({ at }) => at).sort());

@@ -26,6 +26,10 @@ const ADVICE = {
   superseded: 'Its replay wrote nothing, because of a newer event or a twin. Make any missing write by hand.',
 } as const;
 
+/** Not an error, because the right database gives the same result until an event commits in it. */
+const NEWEST_IS_MISSING =
+  'Warning: the newest commit is missing too. If DATABASE_URL names the old database, these commits are not lost, and recovering them applies them twice. Let one new event commit, and run this again.';
+
 const DAY_MS = 86_400_000;
 /** How long `db.route` keeps its records. */
 const ROUTE_RECORD_MS = 30 * DAY_MS;
@@ -133,14 +137,15 @@ function encodeLoss({ key, kind, type, atMs }: Loss): string {
 
 function report(commits: readonly Commit[], losses: readonly Loss[], startMs: number): void {
   const listed = losses.filter(({ atMs }) => atMs >= startMs);
-  const checked = commits.filter(({ isRecorded }) => isRecorded).length;
+  const checked = commits.filter(({ isRecorded }) => isRecorded);
   for (const loss of listed) console.log(encodeLoss(loss));
-  console.error(`Commits since START: ${checked} checked, ${listed.length} without a record.`);
+  console.error(`Commits since START: ${checked.length} checked, ${listed.length} without a record.`);
+  if (listed.some(({ key }) => key === checked.at(-1)?.key)) console.error(NEWEST_IS_MISSING);
   for (const kind of new Set(listed.map(({ kind }) => kind))) console.error(`- ${kind}: ${ADVICE[kind]}`);
   if (losses.length > listed.length)
     console.error(`Not listed: ${losses.length - listed.length} more in the day before START. Use an earlier START.`);
-  if (commits.length > checked)
-    console.error(`Not checked: ${commits.length - checked} forwarded to routes without db.route.`);
+  if (commits.length > checked.length)
+    console.error(`Not checked: ${commits.length - checked.length} forwarded to routes without db.route.`);
   console.error("Not checked: your tables' contents, and writes made outside Oncehook's transactions.");
 }
 
