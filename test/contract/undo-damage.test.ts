@@ -147,6 +147,13 @@ describe.each(dynamoStages)('on %s', (_name, createStage) => {
     await expect(a.undo({ [field]: 'mistyped' })).rejects.toThrow('Cannot find the table "mistyped"');
   });
 
+  it('does not report denied access as a missing table', async () => {
+    const a = await anAccount();
+    a.stage.intercept(() => ({ before: new Error('denied') }));
+
+    await expect(a.undo()).rejects.toThrow('denied');
+  });
+
   it('lists a transaction conflict, fails on a lost response, and can be repeated after both', async () => {
     const a = await anAccount();
     await a.happen();
