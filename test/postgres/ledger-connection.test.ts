@@ -118,6 +118,14 @@ it('fails if only the migrations table of an earlier ledger remains, and works o
   expect(await tableNames()).toContain('payments');
 });
 
+it("fails if an earlier ledger's tables were dropped, but not its schema", async () => {
+  const project = aProject();
+  migrateLedger(project);
+  await client.query('drop schema ledger cascade; create schema ledger');
+
+  expect(migrateLedger(project)).toMatchObject({ status: 1, stderr: expect.stringContaining('ledger.payments') });
+});
+
 it.each(['', '&sslmode=verify-full', '&sslmode=require&uselibpqcompat=true'])(
   'verifies the server with the trusted authorities for sslrootcert=system%s',
   (query) => {

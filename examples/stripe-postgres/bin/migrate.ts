@@ -2,9 +2,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { migrate } from 'drizzle-orm/node-postgres/migrator';
+import { getTableConfig } from 'drizzle-orm/pg-core';
 import { Client } from 'pg';
 import { connectionSettings } from '../lambda/connection.ts';
-import { ledgerSchema } from '../lambda/schema.ts';
+import { payments } from '../lambda/schema.ts';
 
 const databaseUrl = process.env['DATABASE_URL'] ?? '';
 if (!/^postgres(ql)?:\/\//.test(databaseUrl)) {
@@ -38,10 +39,11 @@ Use another database, or keep the earlier project's lambda/schema.ts, drizzle/ a
   // Drizzle skips migrations that are older than this table's newest row, so your application must not share the table.
   // Never change the name after the first migration, or all migrations run again.
   await migrate(drizzle(client), { migrationsFolder: 'drizzle', migrationsTable: 'ledger_migrations' });
-  const { schemaName } = ledgerSchema;
-  if ((await client.query('select from pg_namespace where nspname = $1', [schemaName])).rows.length === 0) {
-    throw new Error(`The schema ${schemaName} was not created, because drizzle.ledger_migrations lists an earlier ledger's migrations.
-If you deleted that ledger to start again, drop that table too. Otherwise, use another database.`);
+  const { schema = 'public', name } = getTableConfig(payments);
+  const found = await client.query('select from pg_tables where schemaname = $1 and tablename = $2', [schema, name]);
+  if (found.rows.length === 0) {
+    throw new Error(`The table ${schema}.${name} was not created, because drizzle.ledger_migrations lists an earlier ledger's migrations.
+If you deleted that ledger to start again, drop drizzle.ledger_migrations and the empty schema too. Otherwise, use another database.`);
   }
   await client.end();
 } catch (error) {
