@@ -6,7 +6,7 @@ export const VERBATIM: unique symbol = /* @__PURE__ */ Symbol.for('oncehook.verb
 /**
  * Returns `text`, and allows its words in all this event's keys and names under `strictLevel: 2`, even if one is "null".
  * Text from the event, `work.get`, `work.query` or a step's result is already allowed, so use this for other text, such
- * as a SQL result or a decoded value. A value that is not a string allows nothing.
+ * as a SQL result, a decoded value or a message's group. A value that is not a string allows nothing.
  *
  * @example const Key = { id: `USER#${verbatim(work, profile.login)}` };
  */

@@ -105,10 +105,13 @@ describe('the word "null" in a key', () => {
     expect(await run(use)).toMatchObject({ outcome });
   });
 
-  it("is allowed by a message's group", async () => {
-    const consumer = onceConsumer(async ({ group }, work) => work.write(remove(group)), LEVEL);
+  it("needs verbatim if it is only in a message's group, which a handler may have built from a missing value", async () => {
+    const message = { payload: {}, group: 'seller-null' };
+    const plain = onceConsumer(async ({ group }, work) => work.write(remove(group)), LEVEL);
+    const allowed = onceConsumer(async ({ group }, work) => work.write(remove(verbatim(work, group ?? ''))), LEVEL);
 
-    expect(await attemptMessage(consumer, { payload: {}, group: 'null' })).toMatchObject({ outcome: 'committed' });
+    expect(await attemptMessage(plain, message)).toMatchObject({ outcome: 'permanent' });
+    expect(await attemptMessage(allowed, message)).toMatchObject({ outcome: 'committed' });
   });
 
   it('is allowed in the name of a step that has already run', async () => {
