@@ -70,7 +70,7 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
   /**
    * Retries a failed event with backoff for this long after its first failure, in place of `maxAttempts`. `Permanent` still
    * parks at once, and crashes still count toward `maxAttempts`. A handler that is still waiting at the function's
-   * time limit is retried too, about ten times in 20 hours. At most `hours(72)`, and less than the dedup window.
+   * time limit is retried too, about 10 to 20 times in 20 hours. At most `hours(72)`, and less than the dedup window.
    * It cannot be combined with `ask-provider`.
    *
    * @default park after `maxAttempts`, or after 20 hours for a rule that uses `forward` or `publish`
