@@ -15,7 +15,8 @@ export interface TableReader {
    * @param caller The user's name for the call, for error messages.
    */
   get(target: Omit<ReadTarget, 'attributes'> & Partial<ReadTarget>, caller?: string): Promise<Item | undefined>;
-  query(input: QueryInput): Promise<QueryOutput>;
+  /** Encodes the input at once, because the caller may reuse its objects. The returned function sends the request. */
+  prepareQuery(input: QueryInput): () => Promise<QueryOutput>;
 }
 
 /**
@@ -41,29 +42,29 @@ export const createTableReader = (client: Pick<DynamoDBClient, 'send'>): TableRe
       throw translate(error, `${caller} on ${table}`);
     }
   },
-  async query({ ExpressionAttributeValues: values, ExclusiveStartKey: start, ...input }) {
-    try {
-      const page = await client.send(
-        new QueryCommand({
-          ...input,
-          ConsistentRead: input.ConsistentRead ?? input.IndexName === undefined,
-          // Each format is detected separately: values may be like `{ S: 'a' }`, but our pages return plain start keys.
-          ...(values === undefined
-            ? {}
-            : { ExpressionAttributeValues: encodeRequestItem(values, 'work.query: ExpressionAttributeValues') }),
-          ...(start === undefined
-            ? {}
-            : { ExclusiveStartKey: encodeRequestItem(start, 'work.query: ExclusiveStartKey') }),
-        }),
-      );
-      return {
-        Items: (page.Items ?? []).map((item) => decodeItem(fromWire(item))),
-        Count: page.Count ?? 0,
-        LastEvaluatedKey: page.LastEvaluatedKey === undefined ? undefined : decodeItem(fromWire(page.LastEvaluatedKey)),
-      };
-    } catch (error) {
-      throw translate(error, `work.query on ${input.TableName}`);
-    }
+  prepareQuery({ ExpressionAttributeValues: values, ExclusiveStartKey: start, ...input }) {
+    const request = {
+      ...input,
+      ConsistentRead: input.ConsistentRead ?? input.IndexName === undefined,
+      ...(input.ExpressionAttributeNames && { ExpressionAttributeNames: { ...input.ExpressionAttributeNames } }),
+      // Each format is detected separately: values may be like `{ S: 'a' }`, but our pages return plain start keys.
+      ...(values !== undefined && {
+        ExpressionAttributeValues: encodeRequestItem(values, 'work.query: ExpressionAttributeValues'),
+      }),
+      ...(start !== undefined && { ExclusiveStartKey: encodeRequestItem(start, 'work.query: ExclusiveStartKey') }),
+    };
+    return async () => {
+      try {
+        const { Items = [], Count = 0, LastEvaluatedKey: last } = await client.send(new QueryCommand(request));
+        return {
+          Items: Items.map((item) => decodeItem(fromWire(item))),
+          Count,
+          LastEvaluatedKey: last === undefined ? undefined : decodeItem(fromWire(last)),
+        };
+      } catch (error) {
+        throw translate(error, `work.query on ${input.TableName}`);
+      }
+    };
   },
 });
 

@@ -83,8 +83,9 @@ function encodeNumber(value: number | bigint, path: string): string {
   return String(value);
 }
 
-/** Copies bytes that their owner may reuse, and keeps their class. A `Buffer`'s own `slice` would share them. */
-export const copyBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes);
+/** Copies bytes that their owner may reuse, and keeps their class without calling its constructor. */
+export const copyBytes = (bytes: Uint8Array): Uint8Array =>
+  Object.setPrototypeOf(new Uint8Array(bytes), Object.getPrototypeOf(bytes));
 
 function encodeObject(value: object, path: string, depth: number): AttributeValue {
   if (value instanceof Uint8Array) return { B: copyBytes(value) };

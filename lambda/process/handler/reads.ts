@@ -72,9 +72,7 @@ export function createReads({ reader, reservedTables, retry }: ReadDeps): Reads 
     },
     async query(input) {
       userTable('work.query', input?.TableName);
-      // The caller may reuse its objects before the request is sent, or sent again.
-      const copy: QueryInput = Object(copyValue({ ...input }));
-      return await retry(() => reader.query(copy));
+      return await retry(reader.prepareQuery(input));
     },
   };
 }

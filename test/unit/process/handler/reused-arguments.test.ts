@@ -60,6 +60,44 @@ it('queries with the names that work.query was given', async () => {
   expect(receiver.outcomes).toMatchObject([{ outcome: 'processed' }]);
 });
 
+it('copies bytes whose class has its own constructor', async () => {
+  class Id extends Uint8Array {
+    constructor(hex: string) {
+      super(Buffer.from(hex, 'hex'));
+    }
+  }
+
+  const { writes } = await attempt(
+    async (_event, work) => {
+      const recorded = await work.step('create', async () => new Id('bb'));
+      work.write({ Put: { TableName: 'accounts', Item: { id: new Id('aa'), recorded } } });
+    },
+    { body: {} },
+  );
+
+  expect(writes[0]?.Put?.Item).toEqual({ id: new Id('aa'), recorded: Buffer.of(0xbb) });
+});
+
+const QUERY = { TableName: 'accounts', KeyConditionExpression: 'id = :id' };
+
+it('queries with values that the input inherits', async () => {
+  const input = Object.assign(Object.create({ ExpressionAttributeValues: { ':id': 'a' } }), QUERY);
+  const receiver = await receiverOf(async (_event, work) => void (await work.query(input)));
+
+  expect(await receiver.send('shop', EVENT)).toMatchObject({ outcome: 'processed' });
+});
+
+it.each([{}, { strictLevel: 2 }])('parks a query with a cyclic value, given %j', async (options) => {
+  const values: Record<string, unknown> = {};
+  values[':id'] = values;
+  const input = { ...QUERY, ExpressionAttributeValues: values };
+  const receiver = await receiverOf(async (_event, work) => void (await work.query(input)), options);
+
+  const { outcome, error } = await receiver.send('shop', EVENT);
+
+  expect([outcome, error?.message]).toEqual(['parked', expect.stringContaining('nested deeper')]);
+});
+
 it('runs a step with the options that work.step was given', async () => {
   const { steps } = await attempt(
     async (_event, work) => {
