@@ -72,6 +72,16 @@ it.each(['queued', 'message'] as const)('retries a hanging call for the longest 
   expect([hoursOfCalls(h), h.reasons()]).toEqual([expect.closeTo(72, 0), ['retry-period-ended']]);
 });
 
+it('says that the handler had ended without awaiting the step that hangs', async () => {
+  const h = await aHangingApi('queued');
+  h.deploy(CURRENT, { on: { paid: async (event, work) => void h.charge(event, work) } });
+
+  await h.start();
+
+  const message = expect.stringMatching(/step charge-card.+without awaiting/);
+  expect(await h.unfinished()).toMatchObject({ lastError: { name: 'AttemptTimedOut', message } });
+});
+
 it("applies a SQL handler's event once after its prepare has hung for six hours", async () => {
   await using pglite = await startPglite();
   await pglite.exec(`${schemaSql()}; create table credits (id text)`);
