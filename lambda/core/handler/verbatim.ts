@@ -8,6 +8,8 @@ export const VERBATIM: unique symbol = /* @__PURE__ */ Symbol.for('oncehook.verb
  * Text from the event, `work.get`, `work.query` or a step's result is already allowed, so use this for other text, such
  * as a SQL result, a decoded value or a message's group. A value that is not a string allows nothing.
  *
+ * The level checks item keys, step and `alsoOnce` names, `order.resource` and `serialize` keys.
+ *
  * @example const Key = { id: `USER#${verbatim(work, profile.login)}` };
  */
 export function verbatim(work: Pick<Work, 'attempt'>, text: string): string {
