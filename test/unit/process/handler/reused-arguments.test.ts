@@ -25,6 +25,19 @@ it('books each currency under the name that work.write was given', async () => {
   expect(receiver.items('accounts')).toContainEqual({ id: 'eur', eur: 100 });
 });
 
+it('still accepts a name that is filled in after work.write', async () => {
+  const receiver = await receiverOf(async (_event, work) => {
+    const names: Record<string, string> = {};
+    const add = { UpdateExpression: 'ADD #b :n', ExpressionAttributeValues: { ':n': 100 } };
+    work.write({ Update: { TableName: 'accounts', Key: { id: 'a' }, ...add, ExpressionAttributeNames: names } });
+    names['#b'] = 'eur';
+  });
+
+  await receiver.send('shop', EVENT);
+
+  expect(receiver.items('accounts')).toEqual([{ id: 'a', eur: 100 }]);
+});
+
 it.each([
   ['plain', (bytes: Uint8Array) => ({ id: bytes, set: new Set([bytes]) })],
   ['low-level', (bytes: Uint8Array) => ({ id: { B: bytes }, set: { BS: [bytes] } })],
