@@ -67,7 +67,7 @@ function parsePayment(paymentId: string, payment: Payment): ImportedPayment {
     check(typeof isWon === 'boolean', `${field}.disputes.${id}`, 'true if it was won, or else false');
   }
   // The payment's next event would book the difference, and a repeated import could not correct it.
-  const remedy = 'If the other system credited a wrong amount, correct the balance too';
+  const remedy = 'If the other system credited a wrong amount, correct the balance too, unless it is already imported';
   check(granted <= credits, `${field}.granted`, `at most pack.credits. ${remedy}`);
   check(
     granted === credits || Object.keys({ ...refunds, ...disputes }).length > 0,

@@ -99,7 +99,8 @@ function addPack(paymentId: string, stored: Payment, imported: ImportedPayment):
  */
 function correctAmounts(paymentId: string, stored: ImportedPayment, imported: ImportedPayment): ImportedPayment {
   const refunds = { ...stored.refunds };
-  const due = creditsDue(imported);
+  // A chargeback would make this 0 for any refunds.
+  const due = creditsDue({ ...imported, disputes: {} });
   // Stripe may have reported the recorded amount, so only a new price or a matching `granted` can overrule it.
   const isCorrection = imported.pack.amount !== stored.pack.amount || imported.granted === due;
   for (const [id, amount] of Object.entries(imported.refunds)) {
