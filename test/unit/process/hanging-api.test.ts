@@ -82,6 +82,21 @@ it('says that the handler had ended without awaiting the step that hangs', async
   expect(await h.unfinished()).toMatchObject({ lastError: { name: 'AttemptTimedOut', message } });
 });
 
+it('says the same of a step that prepare did not await', async () => {
+  await using pglite = await startPglite();
+  await pglite.exec(schemaSql());
+  const h = await aHangingApi('inline');
+  const paid = postgres(() => fromPglite(pglite)).handler({
+    prepare: async (event, work) => void h.charge(event, work),
+    apply: async () => {},
+  });
+  h.deploy(CURRENT, { on: { paid } });
+
+  await h.start();
+
+  expect(await h.unfinished()).toMatchObject({ lastError: { message: expect.stringContaining('without awaiting') } });
+});
+
 it("applies a SQL handler's event once after its prepare has hung for six hours", async () => {
   await using pglite = await startPglite();
   await pglite.exec(`${schemaSql()}; create table credits (id text)`);
