@@ -1,10 +1,11 @@
 import { MAX_RECEIVES } from '../../../lambda/contract.ts';
 import type { Invocation } from '../../../lambda/core/ports.ts';
+import type { Targets } from '../../../lambda/core/publication.ts';
 import { epochMs, plus, seconds } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
 import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
-import { defineSources, hmac, hours, onceConsumer, type Work } from '../../../lambda/oncehook.ts';
+import { defineSources, type Hooks, hmac, hours, onceConsumer, type Work } from '../../../lambda/oncehook.ts';
 import { signDelivery } from '../../../lambda/providers/engine/sign.ts';
 import { toApiEvent } from '../../support/api-event.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
@@ -24,7 +25,7 @@ export const CURRENT = {
   createConsumeFunction,
 };
 
-export const PLACES = ['inline', 'queued', 'message', 'repair', 'hook'] as const;
+export const PLACES = ['inline', 'queued', 'message', 'repair', 'hook', 'schema'] as const;
 
 /** The stack's defaults. A queue hides a received message for six timeouts of its function. */
 const RECEIVE_TIMEOUT = seconds(10);
@@ -80,24 +81,31 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
   }
   const paid = (event: unknown, work: Pick<Work, 'step' | 'write'>) =>
     charge(event, work).then(() => credit(event, work));
+  const validate = (value: unknown) => api.call('schema').then(() => ({ value }));
   const definitions: Record<typeof place, Definition> = {
     inline: { on: { paid } },
     queued: { on: { paid }, process: 'queued' },
     message: { on: { paid: async (_event, work) => void work.emit('charge', {}, { group: 'all' }) } },
     repair: { on: { paid: async () => {} }, repairs: { missed: { paid } } },
     hook: { on: { paid: credit } },
+    schema: { on: { paid: { schema: { '~standard': { version: 1, vendor: 'test', validate } }, handle: credit } } },
   };
 
   const chance = { token: () => crypto.randomUUID(), random: seededRandom(seed * 7919) };
   const { objects, bodies } = createMemoryBodies();
-  function functionsOf(runtime: typeof CURRENT, changes: Definition = {}) {
+  const published: string[] = [];
+  const targets: Targets = {
+    send: async (_target, { key }) => ({ kind: 'accepted', id: String(published.push(key)) }),
+    checkBus: async () => undefined,
+  };
+  function functionsOf(runtime: typeof CURRENT, changes: Definition = {}, hooks: Hooks = {}) {
     const definition = { on: {}, ...definitions[place], ...retries, ...changes };
     h.release('v1', definition);
     const config = { ...CONFIG, ...urls, outboxFifo: isFifo, maxAttempts, release: 'v1' };
     const parts = {
       sources: runtime.defineSources(
         { ledger: { provider: runtime.hmac(SHOP), ...definition } },
-        place === 'hook' ? { around: (_event, next) => api.call('hook').then(next) } : {},
+        place === 'hook' ? { around: (_event, next) => api.call('hook').then(next) } : hooks,
       ),
       consumer: runtime.onceConsumer(paid, { retryFor: retries.retryFor }),
       telemetry: { eventEnded() {}, messageEnded() {}, deliveryRejected() {}, attemptMeasured() {}, warn() {} },
@@ -107,6 +115,7 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
       sqs: queues.client,
       secretsManager: { send: async () => ({ SecretString: JSON.stringify({ ledger: [SECRET] }) }) } as never,
       bodies,
+      targets,
       history: { ...HISTORY_CONFIG, objects, onOverdue() {}, withTimeout: <T>(work: Promise<T>) => work },
       exchange: () => Promise.reject(new Error('no provider is called')),
     };
@@ -167,13 +176,14 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
   return {
     ...h,
     api,
+    published,
     charge,
     paid,
     send,
     deliver,
     next,
-    deploy(runtime: typeof CURRENT, changes?: Definition): void {
-      functions = functionsOf(runtime, changes);
+    deploy(runtime: typeof CURRENT, changes?: Definition, hooks?: Hooks): void {
+      functions = functionsOf(runtime, changes, hooks);
     },
     /** Delivers the event once, and runs until the first attempt that calls the API has ended. */
     async start(): Promise<void> {

@@ -6,6 +6,8 @@ import { aHangingApi, CURRENT, PLACES } from './a-hanging-api.ts';
 
 type Outage = Awaited<ReturnType<typeof aHangingApi>>;
 
+const WAITS: Readonly<Record<string, string>> = { hook: 'outside any step', schema: 'in its schema' };
+
 const keysOf = ({ api }: Outage): number => new Set(api.calls.map(({ key }) => key)).size;
 const hoursOfCalls = ({ api: { calls } }: Outage): number => ((calls.at(-1)?.at ?? 0) - (calls[0]?.at ?? 0)) / hours(1);
 
@@ -47,7 +49,7 @@ describe.each(PLACES)('a call that hangs (%s)', (place) => {
 
     await h.pass(hours(2));
 
-    const message = expect.stringContaining(place === 'hook' ? 'outside any step' : 'in step charge-card');
+    const message = expect.stringContaining(WAITS[place] ?? 'in step charge-card');
     expect([h.api.calls.length, h.reasons()]).toEqual([5, ['crashes']]);
     expect(await h.unfinished()).toMatchObject({ lastError: { name: 'Crashed', message } });
   });
