@@ -25,8 +25,7 @@ import { readOnly } from '../toolkit/read-only.ts';
 import { type ClearOptions, clear } from './clear-command.ts';
 import { agreeToScan, findRecord, type ScanOptions } from './find-record.ts';
 
-/** Effectively unlimited. */
-const MAX_LINES = 1_000_000;
+const MAX_LIMIT = 1_000_000;
 
 export function addInboxCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const inbox = program
@@ -56,7 +55,7 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .option('--source <source>', 'filter by source')
     .addOption(tenantOption('filter by tenant'))
     .option('--contains <text>', 'filter by text in the ID, last error or handler result')
-    .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LINES))
+    .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LIMIT))
     .option('--all', 'include every status, using a table scan')
     .option('--yes', 'skip the confirmation before a table scan')
     .addHelpText('after', LIST_HELP)
@@ -168,7 +167,7 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const residue = residueOf(options.contains ?? '');
   if (residue !== undefined) terminal.note(`note: --contains has ${residue}, which must match too.`);
-  const { status, contains, limit = MAX_LINES } = options;
+  const { status, contains, limit } = options;
   const { source, tenant } = splitSourceFilter(options);
   const deployment = await openTarget(options, context);
   if (!isOwnSource(source ?? '')) requireSourceName(deployment, options.source);
@@ -184,7 +183,10 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
     const records = options.json === true ? [] : page.flatMap((each) => (each.kind === 'row' ? each.record : []));
     const emitted = await readEmissionsOfDiscarded(inbox, records);
     for (const row of page) {
-      if (listed.length === limit) break reading;
+      if (listed.length === limit) {
+        terminal.note('More rows match: raise or omit --limit.');
+        break reading;
+      }
       if (listed.length === 0 && options.json !== true) terminal.print(LIST_HEADER);
       listed.push(kindOfRow(row));
       terminal.print(options.json === true ? stringifyJson(listedAsJson(row)) : listedAsText(row, emitted));

@@ -218,6 +218,23 @@ describe('inbox list', () => {
     expect(await list('--limit', '2')).toHaveLength(2);
   });
 
+  it.each([
+    [
+      ['--limit', '1'],
+      ['More rows match: raise or omit --limit.', '1 event'],
+    ],
+    [['--limit', '2'], ['2 events']],
+    [[], ['2 events']],
+  ])('says whether %j left out a matching row', async (args, summary) => {
+    await scene.protocol.process(anEvent({ eventId: 'a' }), failing);
+    await scene.protocol.process(anEvent({ eventId: 'b' }), parking);
+    const operator = scene.operate();
+
+    await operator.run('inbox', 'list', ...args);
+
+    expect(operator.noted).toEqual(['Using stack Oncehook-test', ...summary]);
+  });
+
   it('lists a failed event whose retry crashed, because it may never be delivered again', async () => {
     await scene.protocol.process(anEvent(), failing);
     await freezeInHandler(scene.protocol, credit());
