@@ -72,7 +72,7 @@ function plan(
   if (isDeepStrictEqual(payment, stored)) return undefined;
 
   for (const [id, refunded] of Object.entries(payment.refunds)) {
-    const expected = `in minor units, and at least the ${refunded} of refund ${id}`;
+    const expected = `in minor units, and at least the ${refunded} of refund ${id}. If an earlier import gave that refund a wrong amount, list the right one, even if it has failed since`;
     check(refunded <= payment.pack.amount, `payments.${paymentId}.pack.amount`, expected);
   }
   // A new record leaves the exported balance as it is, until the payment's next event.
