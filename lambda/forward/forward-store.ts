@@ -9,7 +9,7 @@
 
 import { mayBePruned } from '../core/forward/record-life.ts';
 import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
-import type { Store } from '../process/store.ts';
+import type { RunResult, Store } from '../process/store.ts';
 import { advanceOrder } from './advance-order.ts';
 import { callRoute } from './call-route.ts';
 import { checkRoute } from './check-route.ts';
@@ -18,6 +18,8 @@ import type { ForwardDeps, Target } from './target.ts';
 
 const PRUNED =
   'The event was first forwarded about 30 days ago or more, so the application may have applied it and deleted its record. Check your data, then discard it, or run `oncehook inbox clear` and redrive it.';
+
+const isFinal = ({ verdict }: RunResult): boolean => verdict.kind === 'applied' || verdict.kind === 'park';
 
 /** Creates the store of one forwarding rule. */
 export const createForwardStore = (deps: ForwardDeps, target: Target): Store => ({
@@ -28,6 +30,6 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
       ? { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: PRUNED } }
       : undefined,
   checkOrder: advanceOrder,
-  runOnce: (run) => insideHook(run, () => callRoute(deps, target, run)),
+  runOnce: (run) => insideHook(run, () => callRoute(deps, target, run), isFinal),
   checkRoute: (timeout, signal) => checkRoute(deps, target, timeout, signal),
 });

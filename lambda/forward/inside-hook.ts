@@ -8,16 +8,24 @@ const failed = (error: unknown): RunResult => ({ verdict: toFailure(error) });
 /**
  * Runs a store's requests inside the `around` hook, which sees a failure as an exception. Once the hook has called
  * `next`, only `call` determines the result. Never rejects.
+ *
+ * @param isFinal Whether a retry after this result would send a duplicate. A hook that then hangs counts as a crash, so
+ * that `maxAttempts` limits the duplicates.
  */
-export const insideHook = (run: Run, call: () => Promise<RunResult>): Promise<RunResult> =>
-  noteIfLate(run, runHook(run, call), () => stillWaiting(`in ${run.claim.store}() or the around hook`));
-
-async function runHook({ rule, input }: Run, call: () => Promise<RunResult>): Promise<RunResult> {
-  if (rule.around === undefined) return call().catch(failed);
+export async function insideHook(
+  run: Run,
+  call: () => Promise<RunResult>,
+  isFinal?: (result: RunResult) => boolean,
+): Promise<RunResult> {
+  const { rule, input, claim } = run;
   let result: RunResult | undefined;
-  const hookError = await runAround(rule.around, input.event, async () => {
+  const describe = (): string | undefined =>
+    result && isFinal?.(result) ? undefined : stillWaiting(`in ${claim.store}() or the around hook`);
+  if (rule.around === undefined) return noteIfLate(run, call(), describe).catch(failed);
+  const hooked = runAround(rule.around, input.event, async () => {
     result = await call().catch(failed);
     if ('error' in result.verdict) throw result.verdict.error;
-  }).catch((error: unknown) => error);
+  });
+  const hookError = await noteIfLate(run, hooked, describe).catch((error: unknown) => error);
   return result ?? failed(hookError);
 }
