@@ -5,12 +5,17 @@ import { createRandom } from '../payments/random.ts';
 
 export const ACCOUNTS = ['ann', 'bob', 'cyd', 'dot', 'eli', 'fay'] as const;
 
-export function createTraffic(m: Awaited<ReturnType<typeof aCheckout>>, seed: string) {
+/** The application's own write. It resolves to whether the credits were taken, and takes them once for each request. */
+export type Spend = (request: { accountId: string; requestId: string; credits: number }) => Promise<boolean>;
+
+/** With `spend`, the traffic also has spends, and `coupon.created` events that are worth 7 points each. */
+export function createTraffic(m: Awaited<ReturnType<typeof aCheckout>>, seed: string, spend?: Spend) {
   const random = createRandom(`${process.env['SEED'] ?? 1} ${seed}`);
-  const model = ACCOUNTS.map((accountId) => ({ accountId, credits: 0, receipts: 0, tier: 0 }));
+  const model = ACCOUNTS.map((accountId) => ({ accountId, credits: 0, receipts: 0, tier: 0, points: 0 }));
   type Account = (typeof model)[number];
   const payments: { readonly id: string; readonly account: Account; refunds: number }[] = [];
   const sent = new Map<string, object>();
+  const spends: Parameters<Spend>[0][] = [];
   const unacknowledged: string[] = [];
   const anyOf = <Each>(list: readonly Each[]): Each => list[random.between(0, list.length - 1)] as Each;
 
@@ -49,7 +54,19 @@ export function createTraffic(m: Awaited<ReturnType<typeof aCheckout>>, seed: st
       return send(account, { type: 'plan.updated', data: { object: { tier } } });
     },
     consume: () => m.consume(),
+    coupon(account = anyOf(model)) {
+      account.points += 7;
+      return send(account, { type: 'coupon.created', data: { object: {} } });
+    },
+    async spend(account = anyOf(model)) {
+      const request = { accountId: account.accountId, requestId: `job_${spends.length}`, credits: 30 };
+      if (!(await spend?.(request))) return;
+      spends.push(request);
+      account.credits -= request.credits;
+    },
   };
+  const kinds: (keyof typeof operations)[] = ['buy', 'twin', 'duplicate', 'refund', 'plan', 'consume'];
+  if (spend) kinds.push('coupon', 'spend');
   return {
     random,
     model,
@@ -58,16 +75,22 @@ export function createTraffic(m: Awaited<ReturnType<typeof aCheckout>>, seed: st
     /** The first call starts with a purchase and a plan for each account. */
     async run(count: number, without?: keyof typeof operations): Promise<void> {
       if (sent.size === 0) for (const each of model) await operations.buy(each).then(() => operations.plan(each));
-      const names = (['buy', 'twin', 'duplicate', 'refund', 'plan', 'consume'] as const).filter((n) => n !== without);
+      const names = kinds.filter((n) => n !== without);
       for (let n = 0; n < count; n += 1) await operations[random.pick(names)]();
+    },
+    /** Runs one operation on the account that `text` names. */
+    async touch(text: string): Promise<void> {
+      const account = model.find(({ accountId }) => text.includes(accountId));
+      await operations[random.pick(['buy', 'plan', 'coupon', 'spend'])](account);
     },
     /** The provider's retries. */
     async retry(): Promise<void> {
       for (const id of unacknowledged.splice(0)) await post(id);
     },
-    /** Resends every event, and sends a new twin of every payment and an outdated plan for every account. */
+    /** Repeats every event and spend, and sends a new twin of every payment and an outdated plan for every account. */
     async provoke(): Promise<void> {
       for (const id of sent.keys()) await post(id);
+      for (const request of spends) await spend?.(request);
       for (const payment of payments) await report(payment);
       for (const account of model) await send(account, { type: 'plan.updated', data: { object: { tier: 1 } } });
       await m.settle();

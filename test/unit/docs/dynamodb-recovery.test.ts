@@ -7,8 +7,8 @@ import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { copyTemplate } from '../../support/payments/template.ts';
 import { runSample } from '../../support/recovery/run-sample.ts';
 import { anIncident, type Damage, deleted, zeroed } from '../../support/recovery/tables.ts';
-import { createTraffic } from '../../support/recovery/traffic.ts';
-import { aCreditShop, HANDLERS, OWED, sessionOf, TYPE } from './a-credit-shop.ts';
+import { createTraffic, type Spend } from '../../support/recovery/traffic.ts';
+import { aCreditShop, HANDLERS, sessionOf, TYPE } from './a-credit-shop.ts';
 import { blocksOf } from './pages.ts';
 
 type Event = Parameters<typeof sessionOf>[0];
@@ -21,18 +21,55 @@ const update =
     work.write({ Update: { ...account, UpdateExpression, ExpressionAttributeValues: { ':n': amountOf(event) } } });
   };
 
+async function importLedger() {
+  const project = copyTemplate('stripe-credits');
+  return { ...(await import(`${project}/lambda/handlers.ts`)), ...(await import(`${project}/app/spend.ts`)) };
+}
+let ledgerCode: ReturnType<typeof importLedger> | undefined;
+
+/** A shop that has had traffic, and whose deployed release grants ten times the credits until `repair`. */
 async function aBusyShop(kind: (typeof HANDLERS)[number], seed: string) {
   const m = await aCreditShop(kind);
+  ledgerCode ??= importLedger();
+  const { onRefund, spend } = await ledgerCode;
   const isLedger = kind === 'a ledger';
-  const onRefund: Handler = isLedger
-    ? (await import(`${copyTemplate('stripe-credits')}/lambda/handlers.ts`)).onRefund
-    : update('ADD credits :n', () => -100);
-  const onPlan = { handle: update('SET tier = :n', tierOf), order: { resource: accountOf, sequence: tierOf } };
-  const on = { [TYPE]: m.handler, 'refund.updated': onRefund, 'plan.updated': onPlan };
-  m.deploySources(defineSources({ stripe: { provider: stripe(), on } }));
-  const traffic = createTraffic(m, `${kind} ${seed}`);
-  await traffic.run(12);
-  await traffic.run(10, 'consume');
+  /** The event ID of each call to a remote API that ignores idempotency keys. */
+  const calls: string[] = [];
+  const onCoupon: Handler = async (event, work) => {
+    await work.step('redeem', async () => calls.push(event.id));
+    await update('ADD points :n', () => 7)(event, work);
+    return { email: `${event.id}@example.com` };
+  };
+  const handlers = {
+    [TYPE]: m.handler,
+    'refund.updated': isLedger ? onRefund : update('ADD credits :n', () => -100),
+    'plan.updated': { handle: update('SET tier = :n', tierOf), order: { resource: accountOf, sequence: tierOf } },
+    'coupon.created': onCoupon,
+  };
+  function deploy(release: string, changes: Record<string, Handler> = {}): void {
+    const repairs = { tenfold: { [TYPE]: m.repair } };
+    m.deploySources(defineSources({ stripe: { provider: stripe(), on: { ...handlers, ...changes }, repairs } }));
+    m.release(release);
+  }
+  const ledger = { client: m.stage.client, accounts: 'accounts', payments: 'payments', entries: 'entries' };
+  const trySpend: Spend = (request) =>
+    spend(ledger, request).catch((error: unknown) => {
+      if (error instanceof ResourceNotFoundException) return false;
+      throw error;
+    });
+  const traffic = createTraffic(m, `${kind} ${seed}`, trySpend);
+  deploy('good');
+  await traffic.run(16);
+  deploy('bad', { [TYPE]: m.tenfold });
+  await traffic.run(14, 'consume');
+
+  async function repair(): Promise<void> {
+    deploy('fixed');
+    await m.attempt('events repair tenfold --source stripe --release bad').then(m.settle);
+  }
+  /** Erases the first coupon's event. */
+  const erase = () => m.attempt(`events erase stripe ${calls[0]} --complete --reason request`);
+  const isErased = async () => !JSON.stringify(await m.items('inbox')).includes(`${calls[0]}@example.com`);
   const sumOfEntries = async (id: string): Promise<number> =>
     (await m.items('entries')).reduce(
       (sum, { accountId, change }) => sum + (accountId?.S === id ? Number(change?.N) : 0),
@@ -42,13 +79,17 @@ async function aBusyShop(kind: (typeof HANDLERS)[number], seed: string) {
     const actual = await m.accounts();
     const wrong: string[] = [];
     for (const { accountId, ...owed } of traffic.model) {
-      const differs = Object.entries(owed).some(([name, value]) => actual[accountId]?.[name] !== value);
-      if (differs || (isLedger && (await sumOfEntries(accountId)) !== owed.credits)) wrong.push(accountId);
+      const differs = Object.entries(owed).some(([name, value]) => (actual[accountId]?.[name] ?? 0) !== value);
+      const hasRepeatedCall = calls.some((id, n) => id.includes(accountId) && calls.indexOf(id) < n);
+      if (differs || hasRepeatedCall || (isLedger && (await sumOfEntries(accountId)) !== owed.credits))
+        wrong.push(accountId);
     }
     return wrong;
   }
-  return { m, traffic, sumOfEntries, wrongAccounts };
+  return { m, traffic, deploy, repair, erase, isErased, sumOfEntries, wrongAccounts };
 }
+
+const refusedKeys = (printed: string): string => printed.match(/^\{.+(?= REFUSED)/gm)?.join() ?? '';
 
 describe.each(HANDLERS)('with %s', (kind) => {
   const tables = ['accounts', 'inbox', 'outbox', 'sequences', ...(kind === 'a ledger' ? ['payments', 'entries'] : [])];
@@ -60,33 +101,71 @@ describe.each(HANDLERS)('with %s', (kind) => {
     ...tables.map((table): [string, string, Damage] => ['deleted items', table, deleted]),
   ])('%s in %s', (name, table, damage) => {
     it('are all put back if nothing was written since', async () => {
-      const { m, traffic, wrongAccounts } = await aBusyShop(kind, `${name} ${table}`);
+      const { m, traffic, repair, wrongAccounts } = await aBusyShop(kind, `${name} ${table}`);
       const incident = await anIncident(m.stage, table, damage);
       await incident.happen();
 
       const printed = await incident.undo();
+      await repair();
       await traffic.provoke();
 
       expect(printed.match(/^Total.+/gm)).toEqual([expect.stringMatching(/\d undone\.$/)]);
       expect(await wrongAccounts()).toEqual([]);
     });
 
-    it('are put back or refused, by two runs beside traffic', async () => {
-      const { m, traffic, wrongAccounts } = await aBusyShop(kind, `${name} ${table} busy`);
+    it('are put back or refused, after a repair and an erasure, by two runs that traffic overtakes', async () => {
+      const { m, traffic, repair, erase, isErased, wrongAccounts } = await aBusyShop(kind, `${name} ${table} busy`);
       const incident = await anIncident(m.stage, table, damage);
       await incident.happen(() => incident.runScript((item) => (traffic.random.happens(0.75) ? damage(item) : item)));
-      await traffic.run(6);
+      await traffic.run(4);
+      await repair();
+      await erase();
+      let writes = Promise.resolve();
+      m.stage.intercept(({ input }) => {
+        const [entry, correction] = Object(input).TransactItems ?? [];
+        if (entry?.Put?.TableName !== 'undo-log' || !traffic.random.happens(table === 'accounts' ? 0.5 : 0.1))
+          return undefined;
+        writes = writes.then(() => traffic.touch(JSON.stringify(correction)));
+        return { wait: writes };
+      });
 
-      await Promise.all([incident.undo(), incident.undo(), traffic.run(3)]);
-      const refusedKeys = (await incident.undo()).match(/^\{.+(?= REFUSED)/gm)?.join() ?? '';
+      await Promise.all([incident.undo(), incident.undo()]);
+      const refused = refusedKeys(await incident.undo());
+      await repair();
       await traffic.provoke();
+      await erase();
 
-      expect((await wrongAccounts()).filter((account) => !refusedKeys.includes(account))).toEqual([]);
+      expect((await wrongAccounts()).filter((account) => !refused.includes(account))).toEqual([]);
+      expect(await isErased()).toBe(true);
     });
   });
 
+  it('does not put back the failed rows of events that were applied between the copies', async () => {
+    const { m, traffic, deploy, repair, wrongAccounts } = await aBusyShop(kind, 'failed rows');
+    await repair();
+    const failed = new Set<string>();
+    const fail: Handler = async ({ id }) => {
+      failed.add(id);
+      throw new Error('down');
+    };
+    deploy('failing', { [TYPE]: fail, 'refund.updated': fail, 'coupon.created': fail });
+    await traffic.run(16);
+    deploy('fixed');
+    const incident = await anIncident(m.stage, 'inbox', deleted);
+    await incident.happen(() => m.settle().then(() => incident.runScript()));
+
+    const printed = await incident.undo();
+    for (const id of failed) await m.attempt(`events retry stripe ${id}`);
+    await m.settle();
+
+    expect(await wrongAccounts()).toEqual([]);
+    expect(new Set(printed.match(/evt_\w+(?=\S+ REFUSED: an unfinished inbox row)/g))).toEqual(failed);
+  });
+
   it.each(tables)('every account is exact after the deleted table %s returns', async (table) => {
-    const { m, traffic, wrongAccounts } = await aBusyShop(kind, table);
+    const { m, traffic, repair, wrongAccounts } = await aBusyShop(kind, table);
+    await repair();
+    await traffic.run(7, 'consume');
     // The embedded DynamoDB has no backups, so the table keeps its items while every request for it fails.
     const before = new ResourceNotFoundException({
       message: 'Requested resource not found',
@@ -114,30 +193,16 @@ describe.each(HANDLERS)('with %s', (kind) => {
 });
 
 it("a ledger's entries give exact balances, although traffic continued after the damage", async () => {
-  const { m, traffic, sumOfEntries, wrongAccounts } = await aBusyShop('a ledger', 'entries');
+  const { m, traffic, repair, sumOfEntries, wrongAccounts } = await aBusyShop('a ledger', 'entries');
   await (await anIncident(m.stage, 'accounts', zeroed)).runScript();
   await traffic.run(12);
+  await repair();
 
   for (const account of await m.stage.items('accounts'))
     await m.stage.put('accounts', { ...account, credits: await sumOfEntries(String(account['accountId'])) });
   await traffic.provoke();
 
   expect(await wrongAccounts()).toEqual([]);
-});
-
-it('does not put back the failed row of an event that was applied between the copies', async () => {
-  const m = await aCreditShop('a handler that adds');
-  m.deployHandler('failing', () => Promise.reject(new Error('down')));
-  await m.buy('ann');
-  m.deployHandler('good', m.handler);
-  const incident = await anIncident(m.stage, 'inbox', deleted);
-  await incident.happen(() => m.settle().then(() => incident.runScript()));
-
-  const printed = await incident.undo();
-  await m.attempt('events retry stripe ann').then(m.settle);
-
-  expect(await m.accounts()).toEqual({ ann: OWED });
-  expect(printed).toMatch(/stripe#ann.+REFUSED: an unfinished inbox row/);
 });
 
 it("the page's program previews, and writes only with `apply`", async () => {
