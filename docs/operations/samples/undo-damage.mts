@@ -34,7 +34,7 @@ interface Run extends Incident {
   readonly copyId: string;
 }
 
-/** An item that differs between the copies. */
+/** An item that differs between the copies, or should according to `damage`. */
 interface Change {
   readonly key: Item;
   readonly before: Item | undefined;
@@ -43,12 +43,15 @@ interface Change {
 
 type Result = 'to undo' | 'undone' | 'undone earlier' | `REFUSED: ${string}`;
 
+const EQUAL: Result =
+  'REFUSED: equal in both copies, although `damage` changes it. Either the script did not reach it, or it was written again, as by a repeated payment';
+
 /** The items of a page are read concurrently. This is the SDK's default number of connections. */
 const PAGE_ITEMS = 50;
 
 /**
- * Prints one line for each item that differs between the copies, and then the totals. It is safe to interrupt, and to
- * repeat with the same `log`.
+ * Prints one line for each item that differs between the copies or that `damage` changes, and then the totals. It is safe
+ * to interrupt, and to repeat with the same `log`.
  */
 export async function undoDamage(
   incident: Incident,
@@ -62,16 +65,17 @@ export async function undoDamage(
   const run = { ...incident, copyId: `${incident.after} ${copy?.TableId}` };
   const totals = new Map<Result, number>();
   for await (const change of findChanges(incident, db)) {
-    const live = await read(db, incident.table, change.key);
-    const result = await undoItem(run, db, change, live);
+    const differs = !isEqual(change.before, change.after);
+    const live = differs ? await read(db, incident.table, change.key) : undefined;
+    const result = differs ? await undoItem(run, db, change, live) : EQUAL;
     totals.set(result, (totals.get(result) ?? 0) + 1);
-    print(`${JSON.stringify(change.key)} ${result}. ${describeValues(change, live)}`);
+    print(`${JSON.stringify(change.key)} ${result}.${differs ? ` ${describeValues(change, live)}` : ''}`);
   }
   for (const [result, count] of totals) print(`Total: ${count} ${result}.`);
-  if (totals.size === 0) print('The copies are equal. Check their restore times.');
+  if ([...totals.keys()].every((result) => result === EQUAL)) print('The copies are equal. Check their restore times.');
   if (incident.apply !== true) print('This was a preview. Add `apply: true` to write.');
   print('Not checked: writes that the first copy lacks and the script destroyed, and damage outside the two times.');
-  print('Not checked: damaged items that have their old value again in the second copy, as after a repeated payment.');
+  print('Not checked: damaged items that `damage` skips, if they have their old value again in the second copy.');
 }
 
 /** DynamoDB's error for a read does not say which table is missing. */
@@ -85,7 +89,7 @@ async function requireTable(db: DynamoDB, TableName: string): Promise<void> {
 const read = async (db: DynamoDB, TableName: string, Key: Item): Promise<Item | undefined> =>
   (await db.getItem({ TableName, Key, ConsistentRead: true })).Item;
 
-async function* findChanges({ table, before, after }: Incident, db: DynamoDB): AsyncGenerator<Change> {
+async function* findChanges({ table, before, after, damage }: Incident, db: DynamoDB): AsyncGenerator<Change> {
   const { Table } = await db.describeTable({ TableName: table });
   const keyNames = Table?.KeySchema?.flatMap(({ AttributeName }) => AttributeName ?? []) ?? [];
   for (const TableName of [before, after]) {
@@ -93,7 +97,8 @@ async function* findChanges({ table, before, after }: Incident, db: DynamoDB): A
       const key = pick(item, keyNames);
       if (TableName === after) return (await read(db, before, key)) ? [] : [{ key, before: undefined, after: item }];
       const later = await read(db, after, key);
-      return isEqual(item, later) ? [] : [{ key, before: item, after: later }];
+      const isIntact = isEqual(item, later) && isEqual(item, damage(structuredClone(item)));
+      return isIntact ? [] : [{ key, before: item, after: later }];
     };
     let from: Item | undefined;
     do {

@@ -89,7 +89,8 @@ async function aBusyShop(kind: (typeof HANDLERS)[number], seed: string) {
   return { m, traffic, deploy, repair, erase, isErased, sumOfEntries, wrongAccounts };
 }
 
-const refusedKeys = (printed: string): string => printed.match(/^\{.+(?= REFUSED)/gm)?.join() ?? '';
+/** Omits the items that are equal in both copies, so that an item which the script missed excuses no wrong account. */
+const refusedKeys = (printed: string): string => printed.match(/^\{.+(?= REFUSED: (?!equal))/gm)?.join() ?? '';
 
 describe.each(HANDLERS)('with %s', (kind) => {
   const tables = ['accounts', 'inbox', 'outbox', 'sequences', ...(kind === 'a ledger' ? ['payments', 'entries'] : [])];
@@ -203,6 +204,18 @@ it("a ledger's entries give exact balances, although traffic continued after the
   await traffic.provoke();
 
   expect(await wrongAccounts()).toEqual([]);
+});
+
+it('lists every deleted payment that was credited again before the second copy', async () => {
+  const { m, traffic, repair, wrongAccounts } = await aBusyShop('a ledger', 'credited again');
+  await repair();
+  const incident = await anIncident(m.stage, 'payments', deleted);
+  await incident.happen(() => incident.runScript().then(traffic.provoke));
+
+  const printed = await incident.undo();
+
+  expect(await wrongAccounts()).not.toEqual([]);
+  expect(traffic.payments.filter(({ id }) => !printed.includes(`"pi_${id}"}} REFUSED`))).toEqual([]);
 });
 
 it("the page's program previews, and writes only with `apply`", async () => {

@@ -74,10 +74,15 @@ async function aHistory(damage: Damage, random: Random) {
     return store(account, { ...account.item, tier }, 'damaged');
   }
 
+  const skipped = new Set<string | undefined>();
+  const description: Damage = (item) => (skipped.has(item['accountId']?.S) ? item : damage(item));
   async function runScriptBesideTraffic(): Promise<void> {
     for (const account of accounts) {
+      const fate = random.happens(0.7) ? 'damaged' : random.pick(['skipped', 'credited', 'damaged and refilled']);
       if (account.item === undefined) await open(account, 'doubtful');
-      else if (random.happens(0.1)) await credit(account, 'doubtful');
+      else if (fate === 'skipped') skipped.add(account.id);
+      else if (fate === 'credited') await credit(account, 'doubtful');
+      else if (fate === 'damaged and refilled') await store(account, account.undamaged, 'doubtful');
       else await store(account, damaged(account), 'damaged');
     }
   }
@@ -117,7 +122,7 @@ async function aHistory(damage: Damage, random: Random) {
       input.TableName = 'after';
     return stage.client.send(command as never);
   }
-  const incident = await anIncident({ ...stage, client: { send } }, 'accounts', damage);
+  const incident = await anIncident({ ...stage, client: { send } }, 'accounts', description);
 
   for (const account of accounts) if (random.happens(0.9)) await open(account, 'intact');
   await incident.happen(runScriptBesideTraffic);
