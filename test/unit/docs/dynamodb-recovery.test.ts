@@ -175,7 +175,7 @@ describe.each(HANDLERS)('with %s', (kind) => {
     m.stage.intercept(({ input }) =>
       JSON.stringify(input).includes(`"TableName":"${table}"`) ? { before } : undefined,
     );
-    await traffic.run(20, 'consume');
+    await traffic.run(21, 'consume');
     for (let n = 0; n < 6; n += 1) {
       m.clock.advance(hours(1));
       await (table === 'outbox' ? m.workAll() : m.pass(1));

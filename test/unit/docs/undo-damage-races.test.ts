@@ -17,6 +17,8 @@ import { anIncident, type Damage, deleted, zeroed } from '../../support/recovery
 import { ACCOUNTS } from '../../support/recovery/traffic.ts';
 
 const HISTORIES = 40;
+/** The last is as long as a key can be. */
+const IDS = [...ACCOUNTS, 'z'.repeat(2048)];
 const LOST_RESPONSE = new Error('timed out');
 const CONFLICT = Object.assign(new Error('conflict'), { CancellationReasons: [{ Code: 'TransactionConflict' }] });
 
@@ -40,7 +42,7 @@ interface Account {
 
 async function aHistory(damage: Damage, random: Random) {
   const stage = await createMemoryStage();
-  const accounts: Account[] = ACCOUNTS.map((id) => ({ id, state: 'intact' }));
+  const accounts: Account[] = IDS.map((id) => ({ id, state: 'intact' }));
   const having = (state: Account['state']) => accounts.filter((account) => account.state === state);
   const keyOf = ({ id }: Account): Item => ({ accountId: { S: id } });
   let serial = 0;
@@ -54,7 +56,7 @@ async function aHistory(damage: Damage, random: Random) {
   function open(account: Account, state: Account['state']): Promise<void> {
     // One attribute of an inbox row does not make an item an inbox row.
     const other = random.pick(['note', 'claimToken', 'bodyHash']);
-    account.undamaged = { ...keyOf(account), credits: newNumber(), [other]: { S: 'text' } };
+    account.undamaged = { ...keyOf(account), credits: newNumber(), tier: newNumber(), [other]: { S: 'text' } };
     return store(account, account.undamaged, state);
   }
   const damaged = ({ undamaged = {} }: Account) => damage(structuredClone(undamaged));
@@ -84,6 +86,7 @@ async function aHistory(damage: Damage, random: Random) {
       else if (fate === 'credited') await credit(account, 'doubtful');
       else if (fate === 'damaged and refilled') await store(account, account.undamaged, 'doubtful');
       else await store(account, damaged(account), 'damaged');
+      if (skipped.has(account.id) && random.happens(0.5)) await credit(account, 'doubtful');
     }
   }
 
