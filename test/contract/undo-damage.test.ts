@@ -126,11 +126,11 @@ describe.each(dynamoStages)('on %s', (_name, createStage) => {
     expect(await a.undo()).toMatch(/^The copies are equal/);
   });
 
-  it('states that it misses a zeroed balance that a purchase refilled before the second copy', async () => {
+  it('lists a zeroed balance that a purchase refilled before the second copy', async () => {
     const a = await anAccount();
     await a.happen(() => a.runScript().then(() => a.put({ credits: 500 })));
 
-    expect(await a.undo()).toMatch(/^Not checked: .*old value again in the second copy/m);
+    expect(await a.undo()).toMatch(/^\{.+ REFUSED: equal in both copies/m);
   });
 
   it('rejects the live table as a copy', async () => {

@@ -23,7 +23,7 @@ export interface Incident {
   readonly after: string;
   /** A table with the string key `id`, which records each corrected item. Use exactly one for each incident. */
   readonly log: string;
-  /** Returns the item as the script left it: unchanged if the script skipped it, or `undefined` if it deleted it. */
+  /** Returns the item as the script left it: unchanged if it certainly skipped it, or `undefined` if it deleted it. */
   readonly damage: (item: Item) => Item | undefined;
   /** Without this, nothing is written. */
   readonly apply?: boolean;
