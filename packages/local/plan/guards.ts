@@ -89,15 +89,19 @@ export function watchLateCalls({ note }: Refusals, allowed: URL): () => Promise<
     if (request.path === allowed.pathname) open.add(request.once('close', () => open.delete(request)));
   });
   // An SDK client reads its configuration files before its first request.
-  const isReading = (): boolean => process.getActiveResourcesInfo().some((type) => /^(FS|Close)Req/.test(type));
+  const isBusy = (): boolean =>
+    process.getActiveResourcesInfo().some((type) => /^(FSReq|CloseReq|Immediate)/.test(type));
   return async () => {
     do {
       await setImmediate();
       if (open.size > 0) note('does not await a request to DynamoDB');
       await Promise.all([...open].map((request) => new Promise((resolve) => request.once('close', resolve))));
-    } while (isReading());
+    } while (isBusy());
   };
 }
+
+/** Counts the timers that would keep the process alive. A library's background timers usually do not. */
+export const countTimers = (): number => process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length;
 
 const DENIALS: ReadonlyMap<unknown, string> = new Map([
   ['FileSystemWrite', 'writes a file'],

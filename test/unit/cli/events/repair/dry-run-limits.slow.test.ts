@@ -156,6 +156,27 @@ it('does not preview a repair that returns before a request of its own client ha
   expect(printed.join().match(/"(early|kept|late)"/g)).toEqual(['"kept"']);
 });
 
+it('does not preview a repair that leaves work for later, unless it has cancelled that work', async () => {
+  const put = "() => db.putItem({ TableName, Item: { accountId: { S: 'deferred' } } })";
+  const cases = {
+    timeout: `setTimeout(${put}, 600_000)`,
+    promise: `(await import('node:timers/promises')).setTimeout(600_000).then(${put})`,
+    interval: `setInterval(${put}, 600_000)`,
+    cancelled: `clearTimeout(setTimeout(${put}, 600_000)); AbortSignal.timeout(600_000)`,
+    immediate: `const after = (n) => setImmediate(n > 0 ? () => after(n - 1) : ${put}); after(1000); return 'skip'`,
+  };
+  const project = await aProject(cases, { atImport: 'setInterval(() => {}, 600_000);' });
+
+  const { code, printed, notes } = await project.dryRun();
+
+  expect(code, notes).toBe(2);
+  expect(printed.filter((line) => /^(Create|Not previewed)/.test(line))).toEqual([
+    'Create accounts (accountId = "cancelled"), by 1 event',
+    'Not previewed, 3 events (stripe timeout, stripe promise, stripe interval): the repair returns with a timer still running',
+    'Not previewed, 1 event (stripe immediate): the repair does not await a request to DynamoDB',
+  ]);
+});
+
 it('does not count the writes of a group if none is known', async () => {
   const project = await aProject({ idle: "return 'skip'", throws: "throw new Error('no payment')" });
 
