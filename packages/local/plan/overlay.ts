@@ -92,8 +92,16 @@ export function createOverlay({ tables, own, read, refusals }: OverlayOptions): 
       action: 'DescribeTable',
       input: { TableName },
     });
-    const { KeySchema, AttributeDefinitions } = Table ?? {};
-    store.run('CreateTable', { TableName, KeySchema, AttributeDefinitions });
+    const { KeySchema = [], AttributeDefinitions = [] } = Table ?? {};
+    // No index is queried. These only reject a write that gives a key of any deployed index an invalid value.
+    const GlobalSecondaryIndexes = AttributeDefinitions.filter(
+      ({ AttributeName }) => !KeySchema.some((key) => key.AttributeName === AttributeName),
+    ).map(({ AttributeName }) => ({
+      IndexName: `(an index on ${AttributeName})`,
+      KeySchema: [{ AttributeName, KeyType: 'HASH' }],
+      Projection: { ProjectionType: 'KEYS_ONLY' },
+    }));
+    store.run('CreateTable', { TableName, KeySchema, AttributeDefinitions, GlobalSecondaryIndexes });
   }
 
   /** @param found The deployed item, if a query has already read it. */

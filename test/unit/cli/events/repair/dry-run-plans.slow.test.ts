@@ -1,7 +1,7 @@
 /** What a dry run prints, compared with what the real repair then writes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PutItemCommand } from '@aws-sdk/client-dynamodb';
+import { CreateTableCommand, PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
 import { expect, it } from 'vitest';
 import { paid, refund } from '../../../../../examples/stripe-credits/test/scenarios.ts';
@@ -220,6 +220,52 @@ it("serves queries and a repair's own client from the copies, with the worker's 
     'Dry run: 105 planned, 0 failed, 0 not previewed. No table was changed, and nothing was queued.',
   ]);
   expect(notes).toContain('\n100 of 105\n');
+});
+
+/** Has one event for each key, whose repair sets the attribute `status` of an order to that expression's value. */
+async function withStatuses(statuses: Readonly<Record<string, string>>) {
+  const project = writeProject({
+    'webhooks.ts': `import { defineSources, stripe, tables } from 'oncehook';
+      const statuses = { ${Object.entries(statuses).map((pair) => pair.join(': '))} };
+      const paid = async ({ id }, work) => work.write({ Put: { TableName: tables.orders, Item: { id, status: statuses[id] } } });
+      export const sources = defineSources({ stripe: { provider: stripe(), on: { paid }, repairs: { fix: { paid } } } });`,
+  });
+  const h = await aHistory();
+  await h.stage.client.send(
+    new CreateTableCommand({
+      TableName: 'orders',
+      KeySchema: [{ AttributeName: 'id', KeyType: 'HASH' }],
+      AttributeDefinitions: ['id', 'status'].map((AttributeName) => ({ AttributeName, AttributeType: 'S' })),
+      GlobalSecondaryIndexes: [
+        {
+          IndexName: 'byStatus',
+          KeySchema: [{ AttributeName: 'status', KeyType: 'HASH' }],
+          Projection: { ProjectionType: 'ALL' },
+        },
+      ],
+    }),
+  );
+  h.deploySources(defineSources({ stripe: { provider: stripe(), on: { paid: async () => {} } } }));
+  h.setRelease('bad');
+  for (const id of Object.keys(statuses)) await h.deliver(id, 'paid', {}, 'stripe');
+  const entry = join(project, 'webhooks.ts');
+  return { h, project, entry, dryRun: () => withDryRuns(h, entry, ['orders'])('fix --release bad', { project }) };
+}
+
+it('fails the events whose writes an index would reject, as the real repair does', async () => {
+  const { h, entry, dryRun } = await withStatuses({ text: "'paid'", number: '1', empty: "''", none: 'null' });
+
+  const { code, printed, notes } = await dryRun();
+
+  expect(code, notes).toBe(2);
+  expect(printed.flatMap((line) => /^(?:Create .*"|Failed.*?stripe )(\w+)/.exec(line)?.[0] ?? [])).toEqual([
+    'Create orders (id = "text',
+    ...['number', 'empty', 'none'].map((id) => `Failed, 1 event (stripe ${id}`),
+  ]);
+  h.deploySources((await import(entry)).sources);
+  await h.run('events repair fix --release bad --yes');
+  await h.workAll();
+  expect(await h.items('orders')).toEqual([marshall({ id: 'text', status: 'paid' })]);
 });
 
 const OF_BATCHES = `import { defineSources, hmac, tables } from 'oncehook';
