@@ -58,6 +58,8 @@ export interface PlannerOptions {
 /** The application's code, loaded in the child process. */
 export interface Planner {
   readonly entry: string;
+  /** Whether the code was built with the construct's `bundling` prop. */
+  readonly isBundlingKnown: boolean;
   /** The keys of the repair's handlers, by source. */
   readonly types: ReadonlyMap<string, readonly string[]>;
   /** Plans one event at a time. If the process ends meanwhile, the event has failed. @throws UserError if a read fails. */

@@ -1,7 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
+import type { BundlingOptions } from '../../lib/bundling/options.ts';
 import { readJson } from './read-json.ts';
 
 /** The default entry module, as in a project created by `init`. */
@@ -21,8 +23,9 @@ export function findProject(start: string): string {
  * @throws UserError if several receivers have different entries, or if the module does not exist.
  */
 export function findEntry(project: string): string {
+  const entries = new Set(synthesizedReceivers(join(project, 'cdk.out')).map(({ entry }) => entry));
   // Skip paths that no longer exist, because the project may have moved since the synth.
-  const synthesized = synthesizedEntries(join(project, 'cdk.out')).filter((path) => existsSync(path));
+  const synthesized = [...entries].filter((path) => existsSync(path));
   const [entry = join(project, DEFAULT_ENTRY), ...others] = synthesized;
   if (others.length > 0) {
     const options = [entry, ...others].map((each) => `--entry ${relative(process.cwd(), each)}`);
@@ -34,22 +37,35 @@ export function findEntry(project: string): string {
   );
 }
 
+/** The construct's `bundling` prop in the last synth, unless no receiver has this entry, or their props differ. */
+export function findBundling(project: string, entry: string): BundlingOptions | undefined {
+  const [first, ...others] = synthesizedReceivers(join(project, 'cdk.out')).filter(
+    (each) => each.entry === resolve(entry),
+  );
+  return others.every(({ bundling }) => isDeepStrictEqual(bundling, first?.bundling)) ? first?.bundling : undefined;
+}
+
+interface Receiver {
+  readonly entry: string;
+  readonly bundling: BundlingOptions | undefined;
+}
+
 /**
- * Reads the entry paths from construct metadata, which is in the manifest or, in newer CDK versions, in a separate file
- * beside it. Each CDK stage has its own folder.
+ * Reads the construct's metadata, which is in the manifest or, in newer CDK versions, in a separate file beside it. Each
+ * CDK stage has its own folder.
  */
-function synthesizedEntries(folder: string): readonly string[] {
+function synthesizedReceivers(folder: string): readonly Receiver[] {
   if (!existsSync(folder)) return [];
-  const entries = new Set<string>();
+  const receivers: Receiver[] = [];
   for (const name of readdirSync(folder)) {
     const path = join(folder, name);
-    if (name.startsWith('assembly-')) for (const entry of synthesizedEntries(path)) entries.add(entry);
+    if (name.startsWith('assembly-')) receivers.push(...synthesizedReceivers(path));
     if (!/^manifest\.json$|\.metadata\.json$/.test(name)) continue;
     readJson(path, (_key, value) => {
-      const entry = valueAt(value, ['type']) === 'oncehook' ? valueAt(value, ['data', 'entry']) : undefined;
-      if (typeof entry === 'string') entries.add(entry);
+      const { entry, loadWith } = Object(valueAt(value, ['type']) === 'oncehook' && valueAt(value, ['data']));
+      if (typeof entry === 'string') receivers.push({ entry, bundling: loadWith?.bundling });
       return value;
     });
   }
-  return [...entries];
+  return receivers;
 }

@@ -13,6 +13,7 @@ import {
   type ToChild,
 } from '../base/plan-protocol.ts';
 import { printable } from '../base/printable.ts';
+import { findBundling } from './find-entry.ts';
 import { findEmulator, installEmulator } from './installation.ts';
 
 /** Where the application and the packages are. */
@@ -21,6 +22,7 @@ export interface PlannerSetup {
   /** The folder of this package. */
   readonly root: string;
   readonly entry: string;
+  /** @default that of the last synth */
   readonly bundling?: BundlingOptions | undefined;
   /** The time limit for one event. */
   readonly limitMs?: number;
@@ -41,9 +43,9 @@ type Reply = FromChild | { readonly kind: 'ended'; readonly how: string };
 
 /** @throws UserError if the child cannot start, or cannot load the entry. */
 export async function openPlanner(setup: PlannerSetup, options: PlannerOptions): Promise<Planner> {
-  const { entry, root, limitMs = LIMIT_MS } = setup;
+  const { project, entry, root, limitMs = LIMIT_MS, bundling = findBundling(project, entry) } = setup;
   const program = findProgram(setup);
-  const code = await compileEntry(entry, import.meta.resolve('oncehook'), setup.bundling);
+  const code = await compileEntry(entry, import.meta.resolve('oncehook'), bundling);
   const { call, hasEnded } = startChild(program, options);
 
   const started = await call(undefined, LIMIT_MS);
@@ -56,6 +58,7 @@ export async function openPlanner(setup: PlannerSetup, options: PlannerOptions):
   }
   return {
     entry,
+    isBundlingKnown: bundling !== undefined,
     types: loaded.types,
     hasEnded,
     async plan(envelope) {

@@ -74,6 +74,10 @@ export async function openLocalRepair(
   context.terminal.note(
     `This dry run uses the code in ${planner.entry}.${isDeployed ? ` The deployed repair may differ, so deploy before you run it.` : ''}`,
   );
+  if (!planner.isBundlingKnown)
+    context.terminal.note(
+      'The code was built without the bundling prop, because cdk.out has no single value for it. If the repair depends on that prop, such as on its `define`, the plan can be wrong.',
+    );
   return { name, sources, planner, signal };
 }
 

@@ -1,5 +1,5 @@
 /** What a dry run prints, compared with what the real repair then writes. */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CreateTableCommand, PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
@@ -266,6 +266,27 @@ it('fails the events whose writes an index would reject, as the real repair does
   await h.run('events repair fix --release bad --yes');
   await h.workAll();
   expect(await h.items('orders')).toEqual([marshall({ id: 'text', status: 'paid' })]);
+});
+
+it.each([
+  ['no receiver', [], 'unset'],
+  ['one receiver', ['live'], 'live'],
+  ['receivers that agree', ['live', 'live'], 'live'],
+  ['receivers that differ', ['test', 'live'], 'unset'],
+])('builds the repair with the bundling prop, or says that it cannot, if cdk.out has %s', async (_, stages, status) => {
+  const { project, entry, dryRun } = await withStatuses({ a: "process.env.STAGE ?? 'unset'" });
+  const receiver = (entry: string, stage: string) => ({
+    type: 'oncehook',
+    data: { entry, loadWith: { bundling: { define: { 'process.env.STAGE': JSON.stringify(stage) } } } },
+  });
+  const receivers = [receiver(join(project, 'other.ts'), 'other'), ...stages.map((stage) => receiver(entry, stage))];
+  mkdirSync(join(project, 'cdk.out'));
+  writeFileSync(join(project, 'cdk.out/Shop.metadata.json'), JSON.stringify({ '/Shop/Webhooks': receivers }));
+
+  const { printed, notes } = await dryRun();
+
+  expect(printed, notes).toContain(`  status: none → "${status}"`);
+  expect(notes.includes('without the bundling prop')).toBe(status === 'unset');
 });
 
 const OF_BATCHES = `import { defineSources, hmac, tables } from 'oncehook';
