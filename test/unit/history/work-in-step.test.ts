@@ -141,3 +141,34 @@ it.each([
   expect(await h.adviceFor('first')).toContain('Do the same with alsoOnce if the step only reads');
   expect(await h.balances()).toEqual({ first: 100, next: balance });
 });
+
+it.each([
+  ["in the step's result books a retried event", true, { done: 97, retried: 97 }],
+  ['in an outer variable loses the write without a warning', false, { done: 97 }],
+])('a fix that passes data %s', async (_what, isReturned, balances) => {
+  const h = await aPayer();
+  const pay = async (payee: string, key: string) => h.bank.pay(payee, key).then(() => ({ net: 97 }));
+  const bad: Handler = (event, work) =>
+    work.step('pay', async (key) => void (await credit((await pay(event.id, key)).net)(event, work)));
+  const fixed: Handler = async (event, work) => {
+    let outer: { net: number } | undefined;
+    const result = await work.step('pay', async (key) => {
+      outer = await pay(event.id, key);
+      return isReturned ? outer : undefined;
+    });
+    const payout = isReturned ? result : outer;
+    if (payout !== undefined) await credit(payout.net)(event, work);
+    if (h.down.has(event.id)) throw new Error('503');
+  };
+  h.release('bad', { on: { paid: bad } });
+  await h.pay('done');
+
+  h.release('fixed', { on: { paid: fixed } });
+  h.down.add('retried');
+  await h.pay('retried');
+  await h.retry('retried');
+
+  expect([h.bank.paid, await h.balances()]).toEqual([['done', 'retried'], balances]);
+  expect(await h.adviceFor('retried')).toMatch(/^(?!.*warning).*status +processed/s);
+  expect(await h.adviceFor('done')).toMatch(/add it to the result.*Never assign it to an outer variable/);
+});
