@@ -183,3 +183,32 @@ it('the advice credits a paid event that itself did nothing once, with or withou
   expect(await h.json('inbox show ledger alone-late-twin')).toMatchObject([{ status: 'superseded' }]);
   expect(await h.balances()).toEqual({ card: 500, skipped: 500, alone: 500, pair: 500 });
 });
+
+it.each([
+  ['skips the twins of earlier changes credits once', ['early'], 1],
+  ['only moves the write credits a late twin again', [], 2],
+])('after a write through its own client, with facts, a fix that %s', async (_what, skipped: string[], credits) => {
+  const h = await aLedger();
+  let ownWrites = 0;
+  const deploy = (isFixed: boolean): void => {
+    const paid: Handler = async (event, work) => {
+      const session = event.id.replace(/-.*/, '');
+      if (isFixed && skipped.includes(session)) return;
+      work.alsoOnce(`checkout:${session}`, { amount: 1 });
+      if (isFixed) await credit(1)({ ...event, id: session }, work);
+      else ownWrites += 1;
+    };
+    h.release(`fixed-${isFixed}`, { on: { paid } });
+  };
+  deploy(false);
+  await h.pay('early');
+
+  deploy(true);
+  await h.pay('early-twin', 'new', 'new-twin');
+
+  const { early = 0, ...others } = await h.balances();
+  expect([ownWrites + Number(early), others]).toEqual([credits, { new: 1 }]);
+  expect(sectionLinkedIn((await h.run('inbox show ledger early')).printed.join('\n'))).toMatch(
+    /own client \|.*skip their later twins/,
+  );
+});
