@@ -94,6 +94,59 @@ it.each([
   expect(procedure).toContain('the parked event and of each of its parked twins');
 });
 
+/** `a`, and the twins `b1` and `b2`, have each recorded the bank's result for `a`, and are waiting for a retry. */
+async function afterASharedResult() {
+  const bank = new Map<string, number>();
+  let isDown = true;
+  const h = await aShop({
+    handlerOf: (name) => async (event, work) => {
+      const payment = Object(event.body);
+      name(payment, work);
+      const amount = await work.step('pay', async (key) => {
+        if (!bank.has(key)) bank.set(key, payment.amount);
+        return Number(bank.get(key));
+      });
+      if (isDown) throw new Error('down');
+      await credit(amount)({ ...event, id: payment.shop }, work);
+    },
+  });
+  for (const [id, payment] of Object.entries({ a: A, b1: B, b2: B })) await h.pay(id, payment);
+  isDown = false;
+  const procedureOf = async (id: string) => sectionLinkedIn((await h.run(`inbox show ledger ${id}`)).printed.join());
+  return { ...h, procedureOf, paid: () => [...bank.values()] };
+}
+
+it.each([
+  ['after a waiting twin has parked makes the missing call', true, [100, 7000], 7000],
+  ["while a twin is waiting books the holder's result", false, [100], 100],
+])('a rename %s', async (_when, hasParked, paid, balance) => {
+  const h = await afterASharedResult();
+  expect([await h.pay('a', A), await h.pay('b1', B)]).toEqual(['processed', 'parked']);
+  const procedure = await h.procedureOf('b1');
+  expect((await h.run('inbox list')).printed.join('\n')).toMatch(/^failed .* ledger b2 /m);
+  if (hasParked) expect(await h.pay('b2', B)).toBe('parked');
+
+  h.deploy((_payment, work) => work.alsoOnce('better'));
+  if (!hasParked) await h.pay('b2', B);
+  for (const id of hasParked ? ['b1', 'b2'] : ['b1']) {
+    await h.run(`inbox clear ledger ${id} --reason step --yes`);
+    await h.run(`dlq redrive --id ledger#${id} --yes`);
+  }
+  await h.workAll();
+
+  expect([h.paid(), await h.balances()]).toEqual([paid, { a: 100, b: balance }]);
+  expect(procedure).toContain('wait until its unfinished twins have parked');
+});
+
+it("a holder can book the parked change's result, so the procedure corrects its writes", async () => {
+  const h = await afterASharedResult();
+
+  expect([await h.pay('b1', B), await h.pay('a', A)]).toEqual(['processed', 'parked']);
+
+  expect([h.paid(), await h.balances()]).toEqual([[100], { b: 100 }]);
+  expect(await h.procedureOf('a')).toMatch(/Did not act for the holder \|.*correct its writes/);
+});
+
 it("parks a consumer's message whose facts differ", async () => {
   const consumer = onceConsumer<Facts>(async ({ payload }, work) => {
     work.alsoOnce('receipt', payload);
