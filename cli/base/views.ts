@@ -156,6 +156,8 @@ export interface EventMessage {
   readonly mayBeQueued?: true | undefined;
   /** Explains a status that is not the consumer's. */
   readonly note?: string | undefined;
+  /** The warnings of the attempt that consumed it. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 export interface EventRow extends EventKey {

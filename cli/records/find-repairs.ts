@@ -15,13 +15,15 @@ import { type EventSummary, type KnownEvent, splitKey, summaryOf } from './event
 export interface RepairSummary extends EventSummary {
   readonly name: string;
   readonly processedAt: string | null;
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** The repairs that were queued for an event, by name. */
 export async function listRepairs(services: EventServices, event: KnownEvent): Promise<readonly RepairSummary[]> {
   return (await findRepairs(services, keysOf(event))).map((repair) => {
     const summary = summaryOf(repair);
-    return { ...summary, name: repairNameOf(summary.source) ?? '', processedAt: repair.inbox?.processedAt ?? null };
+    const { processedAt, warnings } = repair.inbox ?? {};
+    return { ...summary, name: repairNameOf(summary.source) ?? '', processedAt: processedAt ?? null, warnings };
   });
 }
 

@@ -92,6 +92,7 @@ export async function withConsumerStatus<Event extends EventSummary & Partial<Pi
         mayBeQueued: mayBeQueued || undefined,
         at: record.processedAt ?? record.lastError?.at,
         lastError: event.payload === 'erased' ? undefined : record.row.lastError,
+        warnings: record.warnings,
       };
     }),
   }));

@@ -4,9 +4,11 @@ import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { groupBy } from '../base/group-by.ts';
 import { printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
 import type { EventMessage, TimelineEntry } from '../base/views.ts';
 import { describeResponse, NO_STATEMENTS, PUBLISHED } from './describe-effects.ts';
 import { type EventSummary, splitKey } from './event-summary.ts';
+import type { RepairSummary } from './find-repairs.ts';
 import type { InspectedEvent } from './inspect-event.ts';
 import { userFrames } from './row-report.ts';
 import { describeSupersession, earlierRequestNotes } from './sequence-report.ts';
@@ -31,7 +33,8 @@ export const eventAsJson = (event: EventSummary & Pick<InspectedEvent, 'repairs'
   ...withTenantField(event),
   duplicateOf: undefined,
   repair: event.repair && { ...event.repair, source: withoutTenant(event.repair.source) },
-  repairs: event.repairs?.map(eventAsJson),
+  messages: event.messages?.map(({ warnings: _warnings, ...message }) => message),
+  repairs: event.repairs?.map(({ warnings: _warnings, ...repair }) => eventAsJson(repair)),
 });
 
 export const countOf = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;
@@ -92,7 +95,7 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
     ['guarantee', event.isPublished && event.status === 'processed' ? PUBLISHED : null],
     ['statements', event.hasNoStatements === true ? NO_STATEMENTS : null],
     ...(event.messages ?? []).flatMap(messageAsLines),
-    ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),
+    ...(event.repairs ?? []).flatMap(repairAsLines),
     ['repair of', event.repair === undefined ? null : nameOf({ ...event, source: event.repair.source })],
     ['queued', event.queuedAt ?? null],
     ['type', shownType(event)],
@@ -139,7 +142,21 @@ const messageAsLines = (message: EventMessage): readonly Line[] => [
   ['message', `${message.topic}: ${shownStatus(message)} (${shellWord(message.id)})`],
   ['', message.note ?? (message.lastError === undefined ? null : describeError(message.lastError))],
   ...mismatchAsLines({ source: OUTBOX_SOURCE, eventId: message.id, status: message.status }, message.lastError),
+  warningHint('It', message.warnings, OUTBOX_SOURCE, message.id),
 ];
+
+const repairAsLines = (repair: RepairSummary): readonly Line[] => [
+  ['repair', `${repair.name}: ${shownStatus(repair)} (${nameOf(repair)})`],
+  warningHint('It', repair.warnings, repair.source, repair.eventId),
+  ...(repair.messages ?? []).map(({ id, warnings }) => warningHint('Its message', warnings, OUTBOX_SOURCE, id)),
+];
+
+/** The advice is not printed here, where it would seem to be about the event. */
+function warningHint(subject: string, warnings: readonly string[] | undefined, source: string, id: string): Line {
+  if (warnings === undefined || warnings.length === 0) return ['', null];
+  const named = `${warnings.length === 1 ? 'warning' : 'warnings'} ${warnings.join(', ')}`;
+  return ['', `${subject} has the ${named}. For advice, run: ${suggest('inbox show', source, id)}`];
+}
 
 /**
  * The label of a response body. A body is escaped, and stays on one line, so that it cannot
