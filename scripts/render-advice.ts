@@ -13,6 +13,7 @@ const escaped = (text: string): string =>
 const PROCEDURES: Readonly<Record<string, string>> = {
   [TWIN_MISMATCH]: 'twin-mismatch.md',
   'unused-name': 'unused-name.md',
+  'work-in-step': 'work-in-step.md',
 };
 
 function section(name: string, advice: readonly string[]): string {
@@ -30,7 +31,7 @@ export function renderAdvice(): string {
   return [
     '# Advice for warnings and `TwinMismatch`\n',
     '`events show` and `inbox show` print this advice for an event that was parked as `TwinMismatch`, or processed with a warning.',
-    'For `TwinMismatch` and `unused-name`, they print only the start, and link to the procedure on this page.',
+    'For `TwinMismatch`, `unused-name` and `work-in-step`, they print only the start, and link to the procedure on this page.',
     'For a deployed receiver, add `--stack` to each command.\n',
     section(TWIN_MISMATCH, mismatchAdvice('parked', { name: TWIN_MISMATCH })),
     ...Object.entries(ADVICE).map(([warning, advice]) => section(warning, advice.split('\n'))),

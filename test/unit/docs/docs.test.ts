@@ -193,12 +193,12 @@ describe('the manual', () => {
     expect(sectionOf(page, '`TwinMismatch`')).toContain('Discard the parked event');
   });
 
-  it('holds any long procedure, so that printed advice has at most 120 words, except for late-name and work-in-step', () => {
+  it('holds any long procedure, so that printed advice has at most 120 words, except that for late-name', () => {
     const printed = { ...ADVICE, TwinMismatch: mismatchAdvice('parked', { name: 'TwinMismatch' }).join('\n') };
 
     const long = Object.entries(printed).filter(([, advice]) => advice.split(/\s+/).length > 120);
 
-    expect(long.map(([name]) => name)).toEqual(['late-name', 'work-in-step']);
+    expect(long.map(([name]) => name)).toEqual(['late-name']);
   });
 
   it.each(Object.keys(REASONS))('gives an action in the runbook for the park reason %s', (reason) => {

@@ -6,6 +6,9 @@ import { sectionLinkedIn } from '../../support/docs/linked-advice.ts';
 import { aBank } from '../../support/flows/a-bank.ts';
 import { aLedger, credit } from '../../support/history/a-bad-release.ts';
 
+/** The section to which the last paragraph of the advice links. */
+const procedureIn = (advice: string) => sectionLinkedIn(advice.slice(advice.lastIndexOf('node_modules/')));
+
 type Place = 'write in the step' | 'name in the step' | 'fixed';
 
 /** Each event pays the payee that its ID starts with, and books 100. The mail for a payee in `down` fails. */
@@ -71,7 +74,7 @@ it.each([
   await h.pay('done-twin', 'retried-twin', 'new', 'new-twin');
 
   expect(sectionLinkedIn(advice)).toContain('Call alsoOnce before the first step');
-  expect(advice).toContain('make the handler skip later twins');
+  expect(procedureIn(advice)).toContain('make the handler skip later twins');
   expect(h.bank.paid).toEqual(payouts);
   expect(await h.balances()).toEqual({ done: 100, retried: skipped.length === 0 ? 200 : 100, new: 100 });
 });
@@ -87,7 +90,7 @@ it('a retry after the fix makes the missing write, so the comparison must wait f
   h.deploy('fixed');
   await h.retry('waiting');
 
-  expect(advice).toMatch(/no event or message is waiting for a retry or a redrive, compare your data/);
+  expect(procedureIn(advice)).toMatch(/no event or message is waiting for a retry or a redrive, compare your data/);
   expect(await h.balances()).toEqual({ done: 100, waiting: 100 });
 });
 
