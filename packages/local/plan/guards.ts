@@ -2,6 +2,7 @@
  * Keeps a repair from reaching anything outside this process, and notices when it tries. The guards prevent mistakes,
  * and are no sandbox: `node:sqlite`, for example, passes them.
  */
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { Socket as UdpSocket } from 'node:dgram';
 import { subscribe } from 'node:diagnostics_channel';
 import dns from 'node:dns';
@@ -100,8 +101,29 @@ export function watchLateCalls({ note }: Refusals, allowed: URL): () => Promise<
   };
 }
 
-/** Counts the timers that would keep the process alive. A library's background timers usually do not. */
-export const countTimers = (): number => process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length;
+/**
+ * Returns a function that runs a task, and notes if it leaves a timer that would keep the process alive. A library's
+ * background timers usually do not. The timer's callback may write, and may be due long after the dry run.
+ */
+export function watchTimers({ note }: Refusals): <Result>(task: () => Promise<Result>) => Promise<Result> {
+  // The timers of the import and of earlier events start and end at any time, so they must not count.
+  const started = new AsyncLocalStorage<NodeJS.Timeout[]>();
+  createHook({
+    init(_id, type, _trigger, resource) {
+      if (type === 'Timeout') started.getStore()?.push(resource as NodeJS.Timeout);
+    },
+  }).enable();
+  const count = (): number => process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length;
+  return async (task) => {
+    const timers: NodeJS.Timeout[] = [];
+    const result = await started.run(timers, task);
+    // A timer does not say whether it has ended, but unreferencing lowers the count only if it has not. It still fires.
+    const before = count();
+    for (const timer of timers) timer.unref();
+    if (count() < before) note('returns with a timer still running');
+    return result;
+  };
+}
 
 const DENIALS: ReadonlyMap<unknown, string> = new Map([
   ['FileSystemWrite', 'writes a file'],

@@ -12,7 +12,7 @@ import type { WorkParts } from '../../../lambda/function-parts.ts';
 import { ruleFor } from '../../../lambda/receive/rule-for.ts';
 import { WORK_TIMEOUT_MS } from '../testing/config.ts';
 import { createRecorder } from '../testing/recorder.ts';
-import { countTimers, type Refusals } from './guards.ts';
+import type { Refusals, watchTimers } from './guards.ts';
 import type { Overlay } from './overlay.ts';
 
 export interface PlanDeps extends Pick<WorkParts, 'dynamodb'> {
@@ -21,6 +21,7 @@ export interface PlanDeps extends Pick<WorkParts, 'dynamodb'> {
   readonly overlay: Overlay;
   readonly refusals: Refusals;
   readonly awaitLateCalls: () => Promise<void>;
+  readonly checkingTimers: ReturnType<typeof watchTimers>;
 }
 
 /** A failed event is not retried or parked, and no rate limit applies. */
@@ -34,11 +35,7 @@ const WITHOUT_QUEUES = {
 export async function planEvent(deps: PlanDeps, body: string): Promise<EventPlan> {
   const { config, overlay, refusals } = deps;
   if (isSql(deps.sources, body)) return { outcome: 'not previewed', why: 'the repair is a SQL handler' };
-  const timers = countTimers();
-  const failure = await attempt(deps, body);
-  await deps.awaitLateCalls();
-  // Its callback may write, and may be due long after the dry run.
-  if (countTimers() > timers) refusals.note('returns with a timer still running');
+  const failure = await deps.checkingTimers(() => attempt(deps, body).finally(deps.awaitLateCalls));
   const refusal = refusals.take();
   if (refusal !== undefined) {
     overlay.undo();

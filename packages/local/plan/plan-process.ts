@@ -8,7 +8,7 @@ import { INBOX, OUTBOX, SEQUENCES } from '../../../lambda/contract.ts';
 import { oneLine } from '../../../lambda/core/user-error.ts';
 import { readKnown } from '../../../lambda/environment.ts';
 import { buildConfig } from '../testing/config.ts';
-import { createRefusals, guardNetwork, guardVariables, noticeDenials, watchLateCalls } from './guards.ts';
+import { createRefusals, guardNetwork, guardVariables, noticeDenials, watchLateCalls, watchTimers } from './guards.ts';
 import { createOverlay } from './overlay.ts';
 import { createOverlayClient, serveOverlay } from './overlay-clients.ts';
 import { planEvent } from './plan-event.ts';
@@ -36,6 +36,7 @@ guardNetwork(refusals, endpoint);
 guardVariables(refusals);
 noticeDenials(refusals);
 const awaitLateCalls = watchLateCalls(refusals, endpoint);
+const checkingTimers = watchTimers(refusals);
 
 async function load(code: string, repair: string): Promise<FromChild> {
   const url = `data:text/javascript;base64,${Buffer.from(`${code}\n//# sourceURL=entry`).toString('base64')}`;
@@ -65,7 +66,7 @@ process.on('message', async (message: ToChild) => {
     waiting.delete(message.id);
   } else if (message.kind === 'load') send(await load(message.code, message.repair));
   else {
-    const deps = { config, sources, dynamodb, overlay, refusals, awaitLateCalls };
+    const deps = { config, sources, dynamodb, overlay, refusals, awaitLateCalls, checkingTimers };
     send({ kind: 'plan', plan: await planEvent(deps, message.envelope) });
   }
 });

@@ -177,6 +177,26 @@ it('does not preview a repair that leaves work for later, unless it has cancelle
   ]);
 });
 
+it("notices a repair's timer even if an earlier event's timer ends meanwhile", async () => {
+  const replace = 'clearTimeout(timer); timer = setTimeout(() => {}, 600_000)';
+  const project = await aProject({ first: replace, second: replace }, { atImport: 'let timer;' });
+
+  const { printed } = await project.dryRun();
+
+  expect(printed.filter((line) => /^(Create|Not previewed)/.test(line))).toEqual([
+    'Not previewed, 2 events (stripe first, stripe second): the repair returns with a timer still running',
+  ]);
+});
+
+it('previews a repair during which a loop of the import starts its next timer', async () => {
+  const atImport = 'let onTick; const tick = () => { setTimeout(tick, 1); onTick?.(); }; tick();';
+  const project = await aProject({ waits: 'await new Promise((resolve) => { onTick = resolve; })' }, { atImport });
+
+  const { code, notes } = await project.dryRun();
+
+  expect(code, notes).toBe(0);
+});
+
 it('does not count the writes of a group if none is known', async () => {
   const project = await aProject({ idle: "return 'skip'", throws: "throw new Error('no payment')" });
 
