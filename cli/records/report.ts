@@ -28,13 +28,21 @@ export const withTenantField = <Value extends { readonly source: string }>(
   value: Value,
 ): Value & { readonly tenant?: string } => ({ ...value, ...splitTenant(value.source) });
 
+/** Removes the warnings of an event's messages and repairs, which only the text output names. */
+export const withoutLaterWarnings = <Event extends Pick<InspectedEvent, 'messages' | 'repairs'>>(
+  event: Event,
+): Event => ({
+  ...event,
+  messages: event.messages?.map(({ warnings: _warnings, ...message }) => message),
+  repairs: event.repairs?.map(({ warnings: _warnings, ...repair }) => withoutLaterWarnings(repair)),
+});
+
 /** An event as JSON output has it. */
 export const eventAsJson = (event: EventSummary & Pick<InspectedEvent, 'repairs'>): object => ({
-  ...withTenantField(event),
+  ...withTenantField(withoutLaterWarnings(event)),
   duplicateOf: undefined,
   repair: event.repair && { ...event.repair, source: withoutTenant(event.repair.source) },
-  messages: event.messages?.map(({ warnings: _warnings, ...message }) => message),
-  repairs: event.repairs?.map(({ warnings: _warnings, ...repair }) => eventAsJson(repair)),
+  repairs: withoutLaterWarnings(event).repairs?.map(eventAsJson),
 });
 
 export const countOf = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;

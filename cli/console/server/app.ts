@@ -28,6 +28,7 @@ import { EVENT_STATUSES } from '../../records/event-summary.ts';
 import { inspectEvent } from '../../records/inspect-event.ts';
 import { listParked } from '../../records/list-events.ts';
 import { MESSAGE_STATUSES } from '../../records/messages.ts';
+import { withoutLaterWarnings } from '../../records/report.ts';
 import { findEvent, readPayload, readResponseBodies } from '../../records/show-event.ts';
 import { readBacklog } from '../../records/waiting.ts';
 import { isSparse, searchEvents } from '../search-events.ts';
@@ -151,7 +152,7 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
     const opened = await services();
     const page = await searchEvents(opened, search);
     if (isSparse(page) && !opened.deployment.isLocal) c.header(REFRESH_HEADER, String(REFRESH_MS.sparseSearch));
-    return c.json(page);
+    return c.json({ ...page, events: page.events.map(withoutLaterWarnings) });
   });
   app.get('/event', async (c) => {
     const { source, eventId } = parse(EVENT, c.req.query());
@@ -162,7 +163,7 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
         'Event not found. It may still be queued, or its record may have expired. IDs are case-sensitive.',
         404,
       );
-    const event = await inspectEvent(opened, found);
+    const event = withoutLaterWarnings(await inspectEvent(opened, found));
     const { result = null } = event;
     return c.json<EventDetails>({ ...event, result: result === null ? null : stringifyJson(result) });
   });

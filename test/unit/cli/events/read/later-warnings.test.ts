@@ -36,3 +36,15 @@ it('the JSON of messages and repairs keeps its fields', async () => {
   expect([messages.length, repairs.length]).toEqual([1, 1]);
   expect(JSON.stringify([messages, repairs, await m.json('events list')])).not.toContain('warnings');
 });
+
+it.each(['event?source=ledger&eventId=e1', 'events', 'events?q=e1'])(
+  "the console's %s keeps its fields",
+  async (path) => {
+    const m = await aRepairedEvent();
+
+    const response = JSON.stringify(await m.call(path));
+
+    expect(response).toContain('"status":"consumed"');
+    expect(response).not.toMatch(/unused-name|work-in-step/);
+  },
+);
