@@ -38,12 +38,15 @@ export const withoutLaterWarnings = <Event extends Pick<InspectedEvent, 'message
 });
 
 /** An event as JSON output has it. */
-export const eventAsJson = (event: EventSummary & Pick<InspectedEvent, 'repairs'>): object => ({
-  ...withTenantField(withoutLaterWarnings(event)),
-  duplicateOf: undefined,
-  repair: event.repair && { ...event.repair, source: withoutTenant(event.repair.source) },
-  repairs: withoutLaterWarnings(event).repairs?.map(eventAsJson),
-});
+export function eventAsJson(event: EventSummary & Pick<InspectedEvent, 'repairs'>): object {
+  const shown = withoutLaterWarnings(event);
+  return {
+    ...withTenantField(shown),
+    duplicateOf: undefined,
+    repair: shown.repair && { ...shown.repair, source: withoutTenant(shown.repair.source) },
+    repairs: shown.repairs?.map(eventAsJson),
+  };
+}
 
 export const countOf = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;
 
