@@ -1,7 +1,7 @@
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { consumerKey } from '../../../../lambda/core/inbox/inbox-key.ts';
-import { Permanent } from '../../../../lambda/oncehook.ts';
+import { hours, Permanent } from '../../../../lambda/oncehook.ts';
 import { CONFIG } from '../../../support/config.ts';
 import { aMailer } from '../../../support/history/a-mailer.ts';
 
@@ -277,5 +277,79 @@ describe('a message whose second copy has left a second dead letter', () => {
     await pass(30);
 
     expect([api.attempted.length, inQueue('outboxDlq')]).toEqual([1, []]);
+  });
+});
+
+describe('a discard by the reason permanent, of a message that an outage has parked', () => {
+  const ID = 'ledger#a1#1';
+  const BY_REASON = 'dlq discard --queue outbox --because permanent --reason invalid --yes';
+
+  async function parkedByOutage() {
+    const m = await aMailer();
+    m.api.fail();
+    await m.payAs('cus_a', 'a1');
+    await m.dispatch();
+    const { body, attributes } = m.queues.messages(CONFIG.outboxQueueUrl)[0] ?? expect.fail();
+    while (m.inQueue('outboxDlq').length === 0) {
+      m.clock.advance(hours(2));
+      await m.consume();
+    }
+    m.clock.advance(1000);
+    return { ...m, sendAgain: () => m.queues.put(CONFIG.outboxQueueUrl, body, attributes) };
+  }
+
+  it('is refused for its second copy, so that a redrive still sends it', async () => {
+    const { run, pass, api, inQueue, sendAgain } = await parkedByOutage();
+    sendAgain();
+    await pass(1);
+    api.recover();
+
+    const { code, notes } = await run(BY_REASON);
+    const left = inQueue('outboxDlq');
+    await run('dlq redrive --queue outbox --all');
+    await pass(30);
+
+    expect([code, left, api.sent]).toEqual([1, [ID, ID], [ID]]);
+    expect(notes).toContain(`${ID} is also parked as retry-period-ended`);
+  });
+
+  it('is refused with --max, even if SQS returns the first dead letter last', async () => {
+    const { run, pass, queues, inQueue, sendAgain } = await parkedByOutage();
+    sendAgain();
+    await pass(1);
+    const { id, body, attributes } = queues.messages(CONFIG.outboxDlqUrl)[0] ?? expect.fail();
+    queues.delete(CONFIG.outboxDlqUrl, id);
+    for (let n = 0; n < 10; n += 1) queues.put(CONFIG.outboxDlqUrl, body, { ...attributes, id: `ledger#b${n}#1` });
+    queues.put(CONFIG.outboxDlqUrl, body, attributes);
+
+    const { code, notes } = await run(`${BY_REASON} --max 1`);
+
+    expect([code, inQueue('outboxDlq').length]).toEqual([1, 12]);
+    expect(notes).toContain(`${ID} is also parked as retry-period-ended`);
+  });
+
+  it('stops the message if the operator names it', async () => {
+    const { run, pass, api, sendAgain } = await parkedByOutage();
+    sendAgain();
+    await pass(1);
+    api.recover();
+
+    const { code } = await run(`${BY_REASON} --id ${ID}`);
+    await run('dlq redrive --queue outbox --all');
+    await pass(30);
+
+    expect([code, api.sent]).toEqual([0, []]);
+  });
+
+  it("deletes a replay's copy that threw Permanent itself", async () => {
+    const { run, pass, api, inQueue } = await parkedByOutage();
+    api.fail(() => new Permanent('no such template'));
+    await run(REPLAY);
+    await pass(1);
+    expect(inQueue('outboxDlq')).toEqual([ID, ID]);
+
+    const { code } = await run(BY_REASON);
+
+    expect([code, inQueue('outboxDlq')]).toEqual([0, [ID]]);
   });
 });
