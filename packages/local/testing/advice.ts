@@ -20,7 +20,7 @@ const FAILED_CALL_ADVICE = `\n\nThrow if a call fails, so that it is retried. fe
 
 const LOST_RESPONSE_ADVICE = `\n\nA call that fails may still have acted. Throw, and make the retry safe: pass the step's key as an idempotency key, or look up the call's effect with alreadyDone. Without a key, do not retry inside the step, and switch off your client's retries. If the step sends a value that you read, read that value in an earlier step. ${EXPECTED_FAILURE}`;
 
-const RETRY_ADVICE = `\n\nA retry repeats each direct call, and reuses the result of each finished step, even after later events. Make a call that has an effect in a step. To copy state, read the state outside a step, so that a retry reads it again. ${SEE_GUIDE}`;
+const RETRY_ADVICE = `\n\nA retry repeats each direct call, and reuses the result of each finished step, even after later events. If a call has an effect, make it in a consumer. Put it in a step, unless it copies state or a later event can cancel it. To copy state, read the state outside a step, so that a retry reads it again. ${SEE_GUIDE}`;
 
 /**
  * Returns the paragraphs of advice, each of which starts with a blank line.
