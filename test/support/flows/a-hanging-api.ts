@@ -12,6 +12,7 @@ import { CONFIG, TABLES } from '../config.ts';
 import { aMailer } from '../history/a-mailer.ts';
 import { HISTORY_CONFIG } from '../history-table.ts';
 import { createMemoryBodies } from '../memory-bodies.ts';
+import { mustAwaitRequests } from '../pending-requests.ts';
 import { seededRandom } from '../simulated-time.ts';
 import { SHOP } from './a-receiver.ts';
 
@@ -120,9 +121,9 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
       exchange: () => Promise.reject(new Error('no provider is called')),
     };
     return {
-      receive: runtime.createReceiveFunction(config, parts),
-      work: runtime.createWorkFunction(config, parts),
-      consume: runtime.createConsumeFunction(config, parts),
+      receive: mustAwaitRequests(runtime.createReceiveFunction(config, parts)),
+      work: mustAwaitRequests(runtime.createWorkFunction(config, parts)),
+      consume: mustAwaitRequests(runtime.createConsumeFunction(config, parts)),
     };
   }
   let functions = functionsOf(CURRENT);

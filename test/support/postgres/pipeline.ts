@@ -16,6 +16,7 @@ import { createMemoryBodies } from '../memory-bodies.ts';
 import { messagesIn, NO_MESSAGES, receive, remove, type SqsWorld, setTime } from '../memory-sqs/queues.ts';
 import { toAttributes, toRecord } from '../memory-sqs/records.ts';
 import { createSqs } from '../memory-sqs/requests.ts';
+import { mustAwaitRequests, trackRequest } from '../pending-requests.ts';
 
 /** Lets a test stop invocations. */
 export interface Interference {
@@ -68,6 +69,8 @@ export async function createPipeline(
   const client = (send: (command: { input: object }) => Promise<unknown>) => ({
     send: ((command: { input: object }) => request(command.constructor.name, () => send(command))) as never,
   });
+  const sendToSqs = async (command: { input: object }) =>
+    sqs(command.constructor.name.replace('Command', ''), command.input);
   const parts = () => {
     // An invocation's sleeps return immediately and advance only its own clock.
     let sleptMs = 0;
@@ -84,7 +87,7 @@ export async function createPipeline(
       chance: { token: randomUUID, random: () => 0.99 },
       telemetry: new Proxy(telemetry, { get: (given, name) => Reflect.get(given, name) ?? (() => {}) }) as never,
       dynamodb: client((command) => stage.client.send(command as never)),
-      sqs: client(async (command) => sqs(command.constructor.name.replace('Command', ''), command.input)),
+      sqs: client((command) => trackRequest(command.constructor.name, sendToSqs(command))),
       secretsManager: client(async () => ({ SecretString: secrets })),
       bodies: createMemoryBodies().bodies,
       exchange: () => Promise.reject(new Error('no provider is called')),
@@ -110,18 +113,19 @@ export async function createPipeline(
         url: undefined,
       });
       const response = await invoke(() =>
-        createReceiveFunction(config, parts())(toApiEvent(name, { body, headers }), invocation()),
+        mustAwaitRequests(createReceiveFunction(config, parts()))(toApiEvent(name, { body, headers }), invocation()),
       );
       return response !== undefined && response.statusCode < 300;
     },
     /** Dispatches the outbox, and returns one invocation to run for each visible message. */
     async poll(): Promise<(() => Promise<void>)[]> {
       const { inboxTable: _, ...outboxOnly } = config;
-      await createSweepFunction({ ...outboxOnly, sweepAfterSeconds: 0 }, parts())({}, invocation(60_000));
+      const sweep = createSweepFunction({ ...outboxOnly, sweepAfterSeconds: 0 }, parts());
+      await mustAwaitRequests(sweep)({}, invocation(60_000));
       return QUEUES.flatMap(({ url, create, ...policy }) =>
         receive(world, url, Number.POSITIVE_INFINITY, 30_000, policy).map((message) => async () => {
           const response = await invoke(() =>
-            create(config, parts())({ Records: [toRecord(url)(message)] }, invocation()),
+            mustAwaitRequests(create(config, parts()))({ Records: [toRecord(url)(message)] }, invocation()),
           );
           if (response?.batchItemFailures.length === 0) remove(world, url, [message.id]);
         }),
