@@ -41,4 +41,15 @@ describe('watchConsistency', () => {
 
     expect(problems).toEqual([expect.stringContaining('shop#e2')]);
   });
+
+  it.each([1, 2])('lets %i listings read a row once each, and reports the next read', (listings) => {
+    const { problems, observe } = make();
+    const read = () => observe({ name: 'GetItemCommand', input: { TableName: 'inbox', Key } }, {});
+    const input = { TableName: 'inbox', IndexName: INBOX.attentionIndex };
+    for (let n = 0; n < listings; n += 1) observe({ name: 'QueryCommand', input }, { Items: [Key] });
+
+    for (let n = 0; n <= listings; n += 1) read();
+
+    expect(problems).toEqual([expect.stringContaining('shop#e1')]);
+  });
 });

@@ -13,17 +13,20 @@ const UNUSED_KEYS: readonly string[] = ['nobody', `${SELF_TEST_SOURCE}#probe`];
 
 /**
  * Creates an observer of one database, which reports each `GetItem` or `BatchGetItem` of Oncehook's own tables that is
- * not strongly consistent. A listing may read the rows that the attention index returned, because the index lags too.
- * Scans and index queries are eventually consistent by design.
+ * not strongly consistent. A listing may read each row that the attention index returned once, because the index lags
+ * too. Scans and index queries are eventually consistent by design.
  */
 export function watchConsistency(report: (problem: string) => void): (call: Call, output: object) => void {
-  const listed = new Set<string | undefined>();
+  /** The reads that listings may still make, by key. */
+  const listed = new Map<string | undefined, number>();
 
   function check({ TableName = '', Key = {}, ConsistentRead }: GetItemInput, mayBeListing: boolean): void {
     if (ConsistentRead === true || !OWN_TABLES.includes(TableName)) return;
     const key = Object.values(Key)[0]?.S ?? '';
-    if (UNUSED_KEYS.includes(key) || (mayBeListing && TableName === TABLES.inbox && listed.has(key))) return;
-    report(`the read of ${key} in the table ${TableName} needs ConsistentRead: true`);
+    if (UNUSED_KEYS.includes(key)) return;
+    const readsLeft = mayBeListing && TableName === TABLES.inbox ? (listed.get(key) ?? 0) : 0;
+    if (readsLeft > 0) listed.set(key, readsLeft - 1);
+    else report(`the read of ${key} in the table ${TableName} needs ConsistentRead: true`);
   }
 
   return ({ name, input }, output) => {
@@ -34,6 +37,6 @@ export function watchConsistency(report: (problem: string) => void): (call: Call
         for (const Key of Keys) check({ TableName, Key, ConsistentRead }, false);
     }
     if (name === 'QueryCommand' && (input as QueryInput).IndexName === INBOX.attentionIndex)
-      for (const { id } of (output as QueryOutput).Items ?? []) listed.add(id?.S);
+      for (const { id } of (output as QueryOutput).Items ?? []) listed.set(id?.S, (listed.get(id?.S) ?? 0) + 1);
   };
 }
