@@ -47,10 +47,23 @@ async function aPlanCopier(duringFirstFetch: () => Promise<void>) {
         for (const job of await pipeline.poll()) await job();
       }
     },
+    /** The DynamoDB requests since the last message was claimed. */
+    lastRequests(): readonly string[] {
+      const names = pipeline.stage.calls.map(({ name }) => name.replace('Command', ''));
+      return names.slice(names.lastIndexOf('PutItem'));
+    },
     left: async () => [await pipeline.pending(), pipeline.parked().length],
     account: async () => (await runSql(servers(), 'select plan, balance from accounts'))[0],
   };
 }
+
+it('a free key adds one DynamoDB request to take it, and one to release it', async () => {
+  const shop = await aPlanCopier(async () => {});
+
+  await shop.change('basic');
+
+  expect(shop.lastRequests()).toEqual(['PutItem', 'UpdateItem', 'UpdateItem', 'UpdateItem']);
+});
 
 it('a message waits for a slow one with its key, so the newer plan is stored last', async () => {
   const gate = createGate();
