@@ -21,7 +21,7 @@ import { LENGTHS, measureLongLists } from './long-lists.ts';
 import { measurePostgres } from './postgres.ts';
 import { buildBaseline, buildPrograms } from './programs.ts';
 import { measureReadThenWrite } from './read-then-write.ts';
-import { type Estimate, isNear } from './repeat.ts';
+import { formatRatio } from './repeat.ts';
 import { DELAY_MS, measureResponseTimes } from './response-times.ts';
 import { SIDES, type SideName } from './sides.ts';
 import { measureSingleEvents } from './single-events.ts';
@@ -45,10 +45,6 @@ const ownRow = (own: Row): void =>
     PEERS.map(() => '–'),
   );
 const timedRow = (what: string, budget: string, result: string): void => ownRow([what, budget, result, 'varies']);
-const ratio = (estimate: Estimate): string => {
-  const [middle, low, high] = [estimate.middle, estimate.low, estimate.high].map((value) => value.toFixed(2));
-  return `${middle}${estimate.high === Number.POSITIVE_INFINITY ? '' : ` (${low} to ${high})`}${isNear(estimate) ? '' : ' ±'}`;
-};
 
 async function finishTable(): Promise<void> {
   console.log(
@@ -70,13 +66,13 @@ for (const [kind, budget] of [
 ] as const) {
   const what = `${kind} event: response time, with ${DELAY_MS} ms added to each DynamoDB request`;
   row(what, '', (name) => `${response.values[`${name} ${kind}`].toFixed(1)} ms`);
-  timedRow('÷ Powertools', budget, ratio(response.ratios[kind]));
+  timedRow('÷ Powertools', budget, formatRatio(response.ratios[kind]));
   for (const [name, setting] of [
     ['withHistory', 'with history'],
     ['withEffects', 'with history and effects, as `init` sets them'],
   ] as const) {
     timedRow(setting, '', `${response.values[`${name} ${kind}`].toFixed(1)} ms`);
-    timedRow('÷ Powertools', '', ratio(response.ratios[`${name} ${kind}`]));
+    timedRow('÷ Powertools', '', formatRatio(response.ratios[`${name} ${kind}`]));
   }
 }
 
@@ -86,8 +82,10 @@ for (const [kind, budget] of [
   ['duplicate', '≤ 1.6'],
 ] as const) {
   const ofBare = `1 (${single.values[`bare ${kind}`].toFixed(1)} ms)`;
-  row(`${kind} event: CPU time`, '', (name) => (name === 'bare' ? ofBare : ratio(single.ratios[`${name} ${kind}`])));
-  timedRow('÷ Powertools', budget, ratio(single.ratios[kind]));
+  row(`${kind} event: CPU time`, '', (name) =>
+    name === 'bare' ? ofBare : formatRatio(single.ratios[`${name} ${kind}`]),
+  );
+  timedRow('÷ Powertools', budget, formatRatio(single.ratios[kind]));
   const asked = (name: SideName) => single.asked[`${name} ${kind}`];
   row('requests to DynamoDB', kind === 'new' ? '2' : '1', (name) => `${asked(name).requests}`);
   row('write units', kind === 'new' ? '9' : '1', (name) => `${asked(name).writeUnits}`);
@@ -100,14 +98,15 @@ for (const [kind, what, budget] of [
   ['first', 'first response alone', ''],
 ] as const) {
   const ofBare = `1 (${cold.values[`bare ${kind}`].toFixed(0)} ms)`;
-  row(what, '', (name) => (name === 'bare' ? ofBare : ratio(cold.ratios[`${name} ${kind}`])));
-  timedRow('÷ Powertools', budget, ratio(cold.ratios[kind]));
+  row(what, '', (name) => (name === 'bare' ? ofBare : formatRatio(cold.ratios[`${name} ${kind}`])));
+  timedRow('÷ Powertools', budget, formatRatio(cold.ratios[kind]));
 }
 
 if (values.baseline !== undefined) {
   const baseline = await buildBaseline(values.baseline, folder, programs.oncehook);
   const ratios = await measureBaseline({ current: programs.oncehook, baseline }, aws, limitMs);
-  for (const [what, estimate] of Object.entries(ratios)) timedRow(`${what}: CPU time ÷ baseline`, '', ratio(estimate));
+  for (const [what, estimate] of Object.entries(ratios))
+    timedRow(`${what}: CPU time ÷ baseline`, '', formatRatio(estimate));
 }
 
 if (values.cpu === true) {
@@ -121,7 +120,7 @@ for (const part of ['receive', 'work'] as const) {
     const cpu = `${lists.values[`${part} ${length}`].toFixed(2)} ms`;
     timedRow(`\`${part}\`, per event in a batch of ${length.toLocaleString('en')}`, '', cpu);
   }
-  timedRow(`\`${part}\`, batch of 5,000 ÷ batch of 100`, '≤ 1.2', ratio(lists.ratios[part]));
+  timedRow(`\`${part}\`, batch of 5,000 ÷ batch of 100`, '≤ 1.2', formatRatio(lists.ratios[part]));
 }
 
 const { guarded, conditional } = await measureReadThenWrite(READERS);

@@ -15,7 +15,7 @@ import { anEvent } from '../../support/events.ts';
 import { createMemoryDynamoDB } from '../../support/memory-dynamodb/memory-dynamodb.ts';
 import { hasServers, startServers, urlOf } from '../../support/postgres/servers.ts';
 import { printRow, type Row } from './budget.ts';
-import { estimate, repeat } from './repeat.ts';
+import { estimate, formatRatio, repeat } from './repeat.ts';
 import { tables } from './tables.ts';
 
 const EVENTS_PER_ROUND = 400;
@@ -61,8 +61,6 @@ async function measure(pool: Pool, limitMs: number): Promise<readonly Row[]> {
   };
   await round(-1);
   const { ratios } = await repeat(limitMs, round, { own: ['own', 'byHand'], withPruning: ['withPruning', 'byHand'] });
-  const ratio = ({ middle, low, high }: typeof ratios.own) =>
-    `${middle.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
   const added = async (outcome: string): Promise<number> => {
     const [transaction] = await observe(() => oncehook('counted', outcome));
     return (transaction?.statements ?? []).filter((text) => text !== CREDIT && !/^(begin|commit|set local)/.test(text))
@@ -90,10 +88,10 @@ async function measure(pool: Pool, limitMs: number): Promise<readonly Row[]> {
     [
       `SQL transaction time ÷ hand-written inbox, with ${DELAY_MS} ms added to each round trip`,
       '≤ 1.1',
-      ratio(ratios.own),
+      formatRatio(ratios.own),
       'varies',
     ],
-    ['including the checks for expired records', '', ratio(ratios.withPruning)],
+    ['including the checks for expired records', '', formatRatio(ratios.withPruning)],
   ];
 }
 

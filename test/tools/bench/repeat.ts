@@ -40,7 +40,7 @@ export async function repeat<Name extends string, Ratio extends string>(
   };
 }
 
-export const isNear = ({ low, middle, high }: Estimate, precision = NEAR): boolean =>
+const isNear = ({ low, middle, high }: Estimate, precision = NEAR): boolean =>
   low >= middle * (1 - precision) && high <= middle * (1 + precision);
 
 /** With fewer values, even the range from minimum to maximum is not a 95% confidence interval. */
@@ -62,6 +62,12 @@ export function estimate(values: readonly number[]): Estimate {
     high: at(Math.ceil(half + reach)),
   };
 }
+
+/** Omits the interval if there were too few rounds for one, and adds ± if it is wide. */
+export const formatRatio = (estimate: Estimate): string => {
+  const [middle, low, high] = [estimate.middle, estimate.low, estimate.high].map((value) => value.toFixed(2));
+  return `${middle}${estimate.high === Number.POSITIVE_INFINITY ? '' : ` (${low} to ${high})`}${isNear(estimate) ? '' : ' ±'}`;
+};
 
 const mapValues = <Key extends string, Value, Result>(
   of: Readonly<Record<Key, Value>>,
