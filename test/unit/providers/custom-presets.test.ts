@@ -190,6 +190,10 @@ describe('a preset that cannot work', () => {
   });
 });
 
+it('definePreset throws for an invalid tagPattern, before any event is recorded', () => {
+  expect(() => aCustomPreset({ tagPattern: '(' })).toThrow(SyntaxError);
+});
+
 describe('a URL check that echoes a header', () => {
   const echoing = (header: string) => [{ kind: 'echo-header', header: header as never, field: 'a' }] as const;
   const describeWith = (provider: AnyPreset) => describeEntry({ sources: defineSources({ shop: { provider, on } }) });

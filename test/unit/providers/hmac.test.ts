@@ -110,6 +110,12 @@ describe('hmac()', () => {
     expect(preset.headers).toEqual(['content-type', 'user-agent', 'x-id', 'x-event', 'x-trace']);
   });
 
+  it('reads a signed timestamp as seconds by default', () => {
+    const { scheme } = hmac({ ...LEAST, timestampHeader: 'x-time', signed: '{timestamp}.{body}' });
+
+    expect(scheme).toMatchObject({ timestamp: { unit: 's' } });
+  });
+
   it("treats batch: '$' as the entire body", () => {
     expect(hmac({ ...LEAST, batch: '$' }).batch).toEqual([]);
   });
