@@ -23,6 +23,7 @@
  *    defines one.
  * 3. An ID that contains the separator of the signed parts is rejected. `a` + `.` + `1.2` and `a.1` + `.` + `2` are the
  *    same bytes, so an attacker could otherwise move the boundary and give one signed event several IDs.
+ *    A timestamp with a leading zero is rejected for the same reason, if no separator precedes it.
  * 4. Signatures of the wrong length are rejected, still without hashing. A digest's length is not secret. This catches
  *    SHA-1 instead of SHA-256, hex instead of base64, and truncation.
  * 5. Every signature is compared with every secret's digest in constant time. The comparison does not stop at the first

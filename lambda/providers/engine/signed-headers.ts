@@ -57,6 +57,7 @@ export function readSignedHeaders(scheme: SignatureScheme, headers: Headers, bod
 
   const timestamp = readTimestamp(scheme.timestamp, headers, signature.timestamp, fieldAt);
   if (timestamp.kind === 'rejected') return timestamp;
+  if (mayHaveMovedZero(scheme, timestamp.value)) return rejected('bad_timestamp');
 
   const id = readId(scheme, headers);
   if (id.kind === 'rejected') return id;
@@ -91,6 +92,13 @@ export function readTimestamp(
   if (text.includes(',')) return rejected('repeated_header');
   const value = parseTimestamp(unit, text);
   return value === undefined ? rejected('bad_timestamp') : { kind: 'read', value: { text, value } };
+}
+
+/** Whether a leading zero of the timestamp could belong to the signed value before it, because they have no separator. */
+function mayHaveMovedZero({ signed }: SignatureScheme, timestamp: ReadTimestamp | undefined): boolean {
+  const previous = signed[signed.indexOf('timestamp') - 1];
+  const isSeparated = previous === undefined || (typeof previous === 'object' && 'text' in previous);
+  return !isSeparated && /^0[0-9]+$/.test(timestamp?.text ?? '');
 }
 
 function readId(scheme: SignatureScheme, headers: Headers): Reading<string> {

@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { epochMs, plus, toEpochSeconds } from '../../../../lambda/core/time.ts';
 import type { Scheme } from '../../../../lambda/providers/engine/scheme.ts';
@@ -161,6 +162,36 @@ describe('a signed timestamp', () => {
 
     expect(verifySignature(scheme, request, [SECRET], NOW, Number.NaN)).toEqual(rejected('timestamp_too_old'));
     expect(verifySignature(scheme, request, [SECRET], epochMs(Number.NaN))).toEqual(rejected('timestamp_too_old'));
+  });
+});
+
+describe('a leading zero in a signed timestamp', () => {
+  const schemeOf = (signed: string) =>
+    hmac({ header: 'x-sig', idHeader: 'x-id', timestampHeader: 'x-time', signed, id: 'header:x-id', redelivers: true })
+      .scheme;
+  const FORM = Buffer.from('amount=100');
+
+  it.each([
+    ['the ID', '{id}{timestamp}{body}', 'evt_1', FORM],
+    ['the body', '{id}.{body}{timestamp}', 'evt_10', Buffer.from('amount=10')],
+  ])('is rejected if it could have been moved from %s', (_name, signed, id, body) => {
+    const scheme = schemeOf(signed);
+    const headers = sign(scheme, 'evt_10', FORM);
+
+    expect(verify(scheme, headers, FORM)).toEqual(VERIFIED);
+    expect(verify(scheme, { ...headers, 'x-id': id, 'x-time': '01760000000' }, body)).toEqual(
+      rejected('bad_timestamp'),
+    );
+  });
+
+  it.each([
+    ['{timestamp}{id}.{body}', '01760000000evt_1.amount=100'],
+    ['{id}.{timestamp}.{body}', 'evt_1.01760000000.amount=100'],
+  ])('is accepted if the provider signed it in %s', (signed, content) => {
+    const signature = createHmac('sha256', SECRET).update(content).digest('hex');
+    const headers = { 'x-sig': signature, 'x-id': 'evt_1', 'x-time': '01760000000' };
+
+    expect(verify(schemeOf(signed), headers, FORM)).toEqual(VERIFIED);
   });
 });
 
