@@ -159,7 +159,7 @@ it.each([
   }
 
   const [, tables = ''] = /To try again, empty (.+?)\./.exec(steps) ?? [];
-  await empty(tables.match(/(?<=`)\w+(?=`(?! schema))/g) ?? []);
+  await empty(tables.match(/(?<=`)\w+(?=`)/g) ?? []);
   await importTwice(...earlier);
   await sendToLedger('again');
   expectBalances(await readBalances(), 3, 'after the second cutover');
