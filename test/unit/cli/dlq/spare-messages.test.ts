@@ -353,3 +353,14 @@ describe('a discard by the reason permanent, of a message that an outage has par
     expect([code, inQueue('outboxDlq')]).toEqual([0, [ID]]);
   });
 });
+
+it('a discard by the reason permanent stops at --max in a FIFO queue, whose later messages are hidden', async () => {
+  const { run, queues, clock, inQueue } = await aMailer({ isFifo: true });
+  const attributes = { topic: 'receipt', createdAt: new Date(clock.now()).toISOString(), reason: 'permanent' };
+  for (let n = 0; n < 12; n += 1)
+    queues.put(`${CONFIG.outboxDlqUrl}.fifo`, '{}', { ...attributes, id: `ledger#b${n}#1` }, 'customer-1');
+
+  const { code } = await run('dlq discard --queue outbox --because permanent --max 1 --reason invalid --yes');
+
+  expect([code, inQueue('outboxDlq').length]).toEqual([0, 11]);
+});
