@@ -51,6 +51,14 @@ export const isUncommittedReplay = (event: InboxRow | undefined): boolean =>
 export const stoppedAtOf = (row: InboxRow): number =>
   Math.max(row.failedAt ?? row.receivedAt, row.operatorPark?.at ?? 0, row.discardedUpTo ?? 0);
 
+/** Whether the row notes a redrive that is queued, running or waiting for a retry. */
+export function hasWaitingRedrive({ lastRedrive, status }: InboxRow): boolean {
+  if (lastRedrive === undefined) return false;
+  return status === 'parked' || status === 'cleared' ? lastRedrive.isCurrent : isAttempted(status);
+}
+
+const isAttempted = (status: InboxRow['status']): boolean => status === 'failed' || status === 'claimed';
+
 /**
  * Whether an unfinished redrive of this event or message has made the dead letter a spare: it sent another payload, or
  * it skipped this dead letter or a newer one.
@@ -61,9 +69,8 @@ export function hasOtherRedrive(deadLetter: DeadLetter, row: InboxRow): boolean 
   // The last two have no payload to compare.
   if (isOnHold(stateOf(row)) || isFromInbox(message) || isFromHistory(message)) return false;
   const sentAt = message.sentAt ?? Infinity;
-  const isAttempted = status === 'failed' || status === 'claimed';
   // A redrive that found no row left no note, but its first attempt records its time. A discard sets that time too.
-  if (lastRedrive === undefined) return isAttempted && row.discard === undefined && sentAt < (row.redrivenAt ?? 0);
-  const isWaiting = status === 'parked' || status === 'cleared' ? lastRedrive.isCurrent : isAttempted;
-  return isWaiting && (sentAt <= lastRedrive.sparesUpTo || lastRedrive.hash !== payloadHashOf(deadLetter));
+  if (lastRedrive === undefined)
+    return isAttempted(status) && row.discard === undefined && sentAt < (row.redrivenAt ?? 0);
+  return hasWaitingRedrive(row) && (sentAt <= lastRedrive.sparesUpTo || lastRedrive.hash !== payloadHashOf(deadLetter));
 }
