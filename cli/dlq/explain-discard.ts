@@ -17,7 +17,13 @@ import { splitKey, statusOf } from '../records/event-summary.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import type { DiscardResult } from './record-discard.ts';
 import { nameOf } from './report.ts';
-import { hasOtherRedrive, hasWaitingReplay, hasWaitingReplayCopy, isUncommittedReplay } from './waiting-replay.ts';
+import {
+  hasOtherRedrive,
+  hasWaitingRedrive,
+  hasWaitingReplay,
+  hasWaitingReplayCopy,
+  isUncommittedReplay,
+} from './waiting-replay.ts';
 
 export const RUNNING = 'skipped: an attempt is running, and may apply it. If that attempt fails, discard it again';
 
@@ -104,7 +110,8 @@ function describeRetry(
       'was redriven from another dead letter, and the discard does not stop that redrive. To stop it, add --stop-replays.',
     ];
   // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
-  const isRetried = each.reason !== 'receives' && ['failed', 'cleared', 'queued'].includes(statusOf(known));
+  const isRetried =
+    each.reason !== 'receives' && (hasWaitingRedrive(row) || ['failed', 'cleared', 'queued'].includes(statusOf(known)));
   return isReplayed || isRedriven || isRetried ? ['is waiting for another attempt. The discard stops that too.'] : [];
 }
 

@@ -3,11 +3,17 @@
  * copy, so a discard by that reason could lose a message that only met an outage.
  */
 import { UserError } from '../../lambda/core/user-error.ts';
+import { isAccessDenied } from '../aws/explain-error.ts';
+import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { printable } from '../base/printable.ts';
 import { MAX_MESSAGES } from './message-limit.ts';
-import { type DeadLetter, payloadHashOf, readDeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, payloadHashOf, readDeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import type { DlqScan } from './scan-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
+import { hasOtherRedrive, hasWaitingRedrive } from './waiting-replay.ts';
+
+const selectsSecondCopies = ({ queue, because, id }: DlqChoice): boolean =>
+  queue === 'outbox' && because === 'permanent' && id === undefined;
 
 /** Equal for the copies of one message. A replay's copy has a later creation time. */
 const copyKeyOf = (deadLetter: DeadLetter): string =>
@@ -19,9 +25,10 @@ const copyKeyOf = (deadLetter: DeadLetter): string =>
  */
 export function watchSecondCopies(
   scan: DlqScan,
-  { queue, because, id }: DlqChoice,
+  choice: DlqChoice,
 ): readonly [scan: DlqScan, requireNoSecondCopy: (chosen: readonly DeadLetter[]) => Promise<void>] {
-  if (queue !== 'outbox' || because !== 'permanent' || id !== undefined) return [scan, async () => {}];
+  if (!selectsSecondCopies(choice)) return [scan, async () => {}];
+  const { queue, because } = choice;
   const otherReasons = new Map<string, string>();
   let count = 0;
   let hasEnded = false;
@@ -49,4 +56,31 @@ export function watchSecondCopies(
     }
   }
   return [{ ...scan, next }, requireNoSecondCopy];
+}
+
+/**
+ * A redrive by the first dead letter's reason removes that dead letter, and does not note the second copy as a spare.
+ * This check is skipped for a policy that does not cover the inbox, whose discard only deletes dead letters.
+ *
+ * @throws UserError if the discard of a chosen dead letter would stop such a redrive.
+ */
+export async function requireNoRedrivenCopy(
+  inbox: Pick<OperatorInbox, 'readMany'>,
+  choice: DlqChoice,
+  chosen: readonly DeadLetter[],
+): Promise<void> {
+  if (!selectsSecondCopies(choice)) return;
+  const rows = await inbox.readMany([...new Set(chosen.flatMap(rowKeysOf))]).catch((error: unknown) => {
+    if (!isAccessDenied(error)) throw error;
+  });
+  for (const each of chosen) {
+    const listed = each.kind === 'outbox' ? rows?.get(each.rowKey) : undefined;
+    if (listed?.kind !== 'row') continue;
+    const { row } = listed.record;
+    if (!hasWaitingRedrive(row) || hasOtherRedrive(each, row)) continue;
+    throw new UserError(
+      `${printable(each.identity)} has a redrive that has not finished, and a discard would stop it. ` +
+        'Run the command again when that redrive has finished, or add --stop-replays to stop it. Nothing was deleted.',
+    );
+  }
 }

@@ -7,6 +7,7 @@ import { aMailer } from '../../../support/history/a-mailer.ts';
 
 const REPLAY = 'events replay ledger a1 --reason wrong --yes';
 const DISCARD = 'dlq discard --queue outbox --all --reason rest --yes';
+const BY_REASON = 'dlq discard --queue outbox --because permanent --reason invalid --yes';
 
 /** The consumer has parked the receipt of `a1`, and parks every other copy too. */
 async function aParkedReceipt() {
@@ -215,11 +216,11 @@ describe('a park and a redrive of a discarded message', () => {
   });
 });
 
-it('a discard with --possibly-applied needs no access to the inbox', async () => {
+it.each([DISCARD, BY_REASON])('"%s --possibly-applied" needs no access to the inbox', async (discard) => {
   const { run, stage, inQueue } = await aParkedReceipt();
   stage.intercept(() => ({ before: Object.assign(new Error('denied'), { name: 'AccessDeniedException' }) }));
 
-  const { code, notes } = await run(`${DISCARD} --possibly-applied`);
+  const { code, notes } = await run(`${discard} --possibly-applied`);
 
   expect([code, inQueue('outboxDlq'), notes]).toEqual([0, [], expect.stringContaining('were not stopped')]);
 });
@@ -282,7 +283,6 @@ describe('a message whose second copy has left a second dead letter', () => {
 
 describe('a discard by the reason permanent, of a message that an outage has parked', () => {
   const ID = 'ledger#a1#1';
-  const BY_REASON = 'dlq discard --queue outbox --because permanent --reason invalid --yes';
 
   async function parkedByOutage() {
     const m = await aMailer();
@@ -326,6 +326,67 @@ describe('a discard by the reason permanent, of a message that an outage has par
 
     expect([code, inQueue('outboxDlq').length]).toEqual([1, 12]);
     expect(notes).toContain(`${ID} is also parked as retry-period-ended`);
+  });
+
+  /** Redrives only the first dead letter, so the second copy is not noted as a spare. */
+  async function redrivenByReason() {
+    const m = await parkedByOutage();
+    m.sendAgain();
+    await m.pass(1);
+    m.clock.advance(1000);
+    await m.run('dlq redrive --queue outbox --because retry-period-ended');
+    expect(m.inQueue('outboxDlq')).toEqual([ID]);
+    return m;
+  }
+
+  it.each(['queued', 'failed'])('is refused while the redrive of the first dead letter is %s', async (state) => {
+    const { run, pass, consume, api, inQueue } = await redrivenByReason();
+    if (state === 'failed') await consume();
+    api.recover();
+
+    const { code, notes } = await run(BY_REASON);
+    await pass(30);
+
+    expect([code, api.sent]).toEqual([1, [ID]]);
+    expect(notes).toContain(`${ID} has a redrive that has not finished`);
+    expect([(await run(BY_REASON)).code, inQueue('outboxDlq')]).toEqual([0, []]);
+  });
+
+  it.each([`--id ${ID}`, '--stop-replays'])('warns that it stops a queued redrive with %s', async (flag) => {
+    const { run, pass, api } = await redrivenByReason();
+    api.recover();
+
+    const { code, notes } = await run(`${BY_REASON} ${flag}`);
+    await pass(30);
+
+    expect([code, api.sent]).toEqual([0, []]);
+    expect(notes).toContain('The discard stops that too');
+  });
+
+  it('deletes a redriven copy that threw Permanent itself', async () => {
+    const { run, pass, api, inQueue } = await parkedByOutage();
+    api.fail(() => new Permanent('no such template'));
+    await run('dlq redrive --queue outbox --all');
+    await pass(1);
+    expect(inQueue('outboxDlq')).toEqual([ID]);
+
+    const { code } = await run(BY_REASON);
+
+    expect([code, inQueue('outboxDlq')]).toEqual([0, []]);
+  });
+
+  it('deletes only the spare that a redrive of both dead letters has left', async () => {
+    const { run, pass, api, clock, inQueue, sendAgain } = await parkedByOutage();
+    sendAgain();
+    await pass(1);
+    api.recover();
+    clock.advance(1000);
+    await run(`dlq redrive --queue outbox --id ${ID}`);
+
+    const { code } = await run(BY_REASON);
+    await pass(30);
+
+    expect([code, api.sent, inQueue('outboxDlq')]).toEqual([0, [ID], []]);
   });
 
   it('stops the message if the operator names it', async () => {
