@@ -109,9 +109,11 @@ function describeRetry(
     return [
       'was redriven from another dead letter, and the discard does not stop that redrive. To stop it, add --stop-replays.',
     ];
+  // The worker can park a redriven event without a claim, so the note of its redrive proves nothing.
+  const isQueued = each.kind === 'outbox' && hasWaitingRedrive(row);
   // A row stays `failed` when SQS itself dead-letters a message, so it then proves nothing.
   const isRetried =
-    each.reason !== 'receives' && (hasWaitingRedrive(row) || ['failed', 'cleared', 'queued'].includes(statusOf(known)));
+    each.reason !== 'receives' && (isQueued || ['failed', 'cleared', 'queued'].includes(statusOf(known)));
   return isReplayed || isRedriven || isRetried ? ['is waiting for another attempt. The discard stops that too.'] : [];
 }
 

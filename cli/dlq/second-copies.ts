@@ -1,27 +1,30 @@
 /**
  * A second copy of a parked outbox message gets the reason `permanent`, whatever parked the first. A discard stops every
- * copy, so a discard by that reason could lose a message that only met an outage.
+ * copy, so a discard by that reason could lose a message that only met an outage. So could the discard of a `permanent`
+ * message that a replay has since corrected.
  */
+import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { printable } from '../base/printable.ts';
 import { MAX_MESSAGES } from './message-limit.ts';
-import { type DeadLetter, payloadHashOf, readDeadLetter, rowKeysOf } from './read-dead-letter.ts';
+import { type DeadLetter, readDeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import type { DlqScan } from './scan-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
-import { hasOtherRedrive, hasWaitingRedrive } from './waiting-replay.ts';
+import { hasOtherRedrive, hasWaitingRedrive, hasWaitingReplayCopy } from './waiting-replay.ts';
 
 const selectsSecondCopies = ({ queue, because, id }: DlqChoice): boolean =>
   queue === 'outbox' && because === 'permanent' && id === undefined;
 
-/** Equal for the copies of one message. A replay's copy has a later creation time. */
-const copyKeyOf = (deadLetter: DeadLetter): string =>
-  `${payloadHashOf(deadLetter)} ${deadLetter.kind === 'outbox' ? deadLetter.createdAt : ''}`;
+/** Equal for the copies of one message, and later for a replay's copy. */
+const createdAtOf = (deadLetter: DeadLetter): number =>
+  deadLetter.kind === 'outbox' ? (deadLetter.createdAt ?? 0) : 0;
 
 /**
  * Returns a scan that notes the other reasons, and a function that throws a UserError if a chosen dead letter has a copy
- * with such a reason.
+ * with such a reason that is not older.
  */
 export function watchSecondCopies(
   scan: DlqScan,
@@ -29,7 +32,7 @@ export function watchSecondCopies(
 ): readonly [scan: DlqScan, requireNoSecondCopy: (chosen: readonly DeadLetter[]) => Promise<void>] {
   if (!selectsSecondCopies(choice)) return [scan, async () => {}];
   const { queue, because } = choice;
-  const otherReasons = new Map<string, string>();
+  const otherReasons = new Map<string, { readonly reason: string; readonly createdAt: number }>();
   let count = 0;
   let hasEnded = false;
 
@@ -37,8 +40,11 @@ export function watchSecondCopies(
     const messages = await scan.next();
     count += messages.length;
     hasEnded = messages.length === 0 || count >= MAX_MESSAGES;
-    for (const each of messages.map((message) => readDeadLetter(queue, message)))
-      if (each.reason !== because) otherReasons.set(copyKeyOf(each), each.reason);
+    for (const each of messages.map((message) => readDeadLetter(queue, message))) {
+      const createdAt = createdAtOf(each);
+      if (each.reason !== because && createdAt >= (otherReasons.get(each.identity)?.createdAt ?? 0))
+        otherReasons.set(each.identity, { reason: each.reason, createdAt });
+    }
     return messages;
   };
 
@@ -47,11 +53,11 @@ export function watchSecondCopies(
     const isUnordered = chosen.some(({ message }) => message.groupId === undefined);
     while (isUnordered && !hasEnded) await next();
     for (const each of chosen) {
-      const reason = otherReasons.get(copyKeyOf(each));
-      if (reason === undefined) continue;
+      const other = otherReasons.get(each.identity);
+      if (other === undefined || other.createdAt < createdAtOf(each)) continue;
       throw new UserError(
-        `${printable(`${each.identity} is also parked as ${reason}`)}, so its dead letter with the reason permanent may be only a second copy. ` +
-          'A discard stops every copy. First redrive that message, or discard it with --id. Nothing was deleted.',
+        `${printable(`${each.identity} is also parked as ${other.reason}`)}, and a discard stops every copy. ` +
+          'First redrive that message, or discard it with --id. Nothing was deleted.',
       );
     }
   }
@@ -70,17 +76,24 @@ export async function requireNoRedrivenCopy(
   chosen: readonly DeadLetter[],
 ): Promise<void> {
   if (!selectsSecondCopies(choice)) return;
-  const rows = await inbox.readMany([...new Set(chosen.flatMap(rowKeysOf))]).catch((error: unknown) => {
+  const messages = chosen.filter((each) => each.kind === 'outbox');
+  const keys = messages.flatMap((each) => [...rowKeysOf(each), eventOfMessage(each.name.id)]);
+  const rows = await inbox.readMany([...new Set(keys)].filter((key) => key !== '')).catch((error: unknown) => {
     if (!isAccessDenied(error)) throw error;
   });
-  for (const each of chosen) {
-    const listed = each.kind === 'outbox' ? rows?.get(each.rowKey) : undefined;
-    if (listed?.kind !== 'row') continue;
-    const { row } = listed.record;
-    if (!hasWaitingRedrive(row) || hasOtherRedrive(each, row)) continue;
+  const rowOf = (key: string): InboxRow | undefined => {
+    const listed = rows?.get(key);
+    return listed?.kind === 'row' ? listed.record.row : undefined;
+  };
+  for (const each of messages) {
+    const row = rowOf(each.rowKey);
+    if (row === undefined || !hasWaitingRedrive(row)) continue;
+    // The discard spares these copies.
+    if (hasOtherRedrive(each, row) || hasWaitingReplayCopy(each, row, rowOf(eventOfMessage(each.name.id)))) continue;
     throw new UserError(
       `${printable(each.identity)} has a redrive that has not finished, and a discard would stop it. ` +
-        'Run the command again when that redrive has finished, or add --stop-replays to stop it. Nothing was deleted.',
+        'Run the command again when that redrive has finished. If you want to stop it, or if the redrive command failed, ' +
+        'discard the message with --id. Nothing was deleted.',
     );
   }
 }

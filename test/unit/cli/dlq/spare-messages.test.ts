@@ -415,6 +415,46 @@ describe('a discard by the reason permanent, of a message that an outage has par
   });
 });
 
+describe('a discard by the reason permanent, after a replay has corrected the message', () => {
+  const ID = 'ledger#a1#1';
+
+  it('spares the failed copy of the replay, although the row notes an earlier redrive', async () => {
+    const { run, pass, api, clock, inQueue } = await aParkedReceipt();
+    await run('dlq redrive --queue outbox --all');
+    await pass(1);
+    clock.advance(1000);
+    api.fail();
+    await run(REPLAY);
+    await pass(1);
+    api.recover();
+
+    const { code } = await run(BY_REASON);
+    await pass(30);
+
+    expect([code, api.sent, inQueue('outboxDlq')]).toEqual([0, [ID], []]);
+  });
+
+  it("is refused if an outage has parked the replay's copy", async () => {
+    const { run, pass, consume, api, clock, inQueue } = await aParkedReceipt();
+    api.fail();
+    await run(REPLAY);
+    await pass(1);
+    while (inQueue('outboxDlq').length < 2) {
+      clock.advance(hours(2));
+      await consume();
+    }
+    api.recover();
+    clock.advance(1000);
+
+    const { code, notes } = await run(BY_REASON);
+    await run(`dlq redrive --queue outbox --id ${ID}`);
+    await pass(30);
+
+    expect([code, api.sent]).toEqual([1, [ID]]);
+    expect(notes).toContain(`${ID} is also parked as retry-period-ended`);
+  });
+});
+
 it('a discard by the reason permanent stops at --max in a FIFO queue, whose later messages are hidden', async () => {
   const { run, queues, clock, inQueue } = await aMailer({ isFifo: true });
   const attributes = { topic: 'receipt', createdAt: new Date(clock.now()).toISOString(), reason: 'permanent' };
