@@ -92,6 +92,9 @@ async function buildEntry(file: string, code: string, replacement: string) {
 
 const servers = useServers();
 
+/** The bundles, libraries and cases that have passed without a change. Several guards share each. */
+const passed = new Set<string>();
+
 for (const [file, code, replacement, title] of GUARDS) {
   it(`${file}.ts: replacing "${code}" with "${replacement}" fails "${title}"`, { tags: tagsOf(title) }, async () => {
     const library = file === 'adapters/drizzle' ? DRIZZLE : PG;
@@ -99,7 +102,9 @@ for (const [file, code, replacement, title] of GUARDS) {
       withFixture({ servers: servers(), port: servers().port, ...built, library }, CASES[title]);
 
     // The unaltered build passes, which also shows that it shares no state with the runtime's modules.
-    await run(await buildEntry(file, code, code));
+    const control = JSON.stringify([file.startsWith('../'), library === PG, title]);
+    if (!passed.has(control)) await run(await buildEntry(file, code, code));
+    passed.add(control);
 
     await expect(run(await buildEntry(file, code, replacement))).rejects.toMatchObject({ name: 'AssertionError' });
   });
