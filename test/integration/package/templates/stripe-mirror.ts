@@ -1,7 +1,7 @@
 /**
  * Runs a Stripe template on the emulator against a mock of Stripe's API. Each of 50 subscriptions changes ten times in
  * one second. Events are duplicated and shuffled, responses are delayed, and functions are killed. A second source runs
- * the same rule without `serialize`.
+ * the same rule without `serialize`, until one of its subscriptions is wrong.
  */
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,6 +19,8 @@ import { seededRandom } from '../../../support/simulated-time.ts';
 
 const SUBSCRIPTIONS = 50;
 const CHANGES = 10;
+/** How many subscriptions the second source gets before each check. */
+const CONTROL_GROUP = 6;
 const SENDERS = 8;
 const KILLS = 6;
 const STATUSES = [
@@ -93,9 +95,9 @@ export async function mirrorSubscriptions(project: string, env: NodeJS.ProcessEn
   );
 
   const created = Math.floor(Date.now() / 1000);
-  const deliveries = ['stripe', 'unlocked'].flatMap((source) =>
-    Array.from({ length: SUBSCRIPTIONS * CHANGES * 2 }, (_, n) => {
-      const [index, version] = [n % SUBSCRIPTIONS, Math.floor(n / SUBSCRIPTIONS) % CHANGES];
+  const deliveriesOf = (source: string, first: number, count: number) =>
+    Array.from({ length: count * CHANGES * 2 }, (_, n) => {
+      const [index, version] = [first + (n % count), Math.floor(n / count) % CHANGES];
       // Two subscriptions change at a time, and each delivery is late by up to four changes.
       return {
         source,
@@ -103,10 +105,9 @@ export async function mirrorSubscriptions(project: string, env: NodeJS.ProcessEn
         version,
         at: Math.floor(index / 2) * CHANGES + version + 4 * random(),
       };
-    }).sort((a, b) => a.at - b.at),
-  );
+    }).sort((a, b) => a.at - b.at);
   let refusals = 0;
-  async function send(): Promise<void> {
+  async function send(deliveries: ReturnType<typeof deliveriesOf>): Promise<void> {
     for (let next = deliveries.shift(); next !== undefined; next = deliveries.shift()) {
       const { source, id, version } = next;
       versions.set(id, Math.max(version, versions.get(id) ?? 0));
@@ -127,8 +128,6 @@ export async function mirrorSubscriptions(project: string, env: NodeJS.ProcessEn
       deliveries.push(next);
     }
   }
-  await Promise.all(Array.from({ length: SENDERS }, send));
-  expect(fetches).toBeGreaterThan(0);
 
   const client = new DynamoDBClient({ endpoint: endpoints.dynamodb, region, credentials });
   async function scan(TableName: string): Promise<Record<string, unknown>[]> {
@@ -137,11 +136,22 @@ export async function mirrorSubscriptions(project: string, env: NodeJS.ProcessEn
     return items.map((item) => unmarshall(item));
   }
   const processed = async () => (await scan(tables.inbox)).filter(({ status }) => status === 'processed').length;
-  await expect.poll(processed, { timeout: 300_000, interval: 1000 }).toBe(2 * SUBSCRIPTIONS * CHANGES);
 
-  const rows = await (database === undefined ? scan(tables.billing) : runSql(database, 'table ledger.subscriptions'));
-  const stored = new Map(rows.map(({ id, sk, status }) => [sk ?? id, status]));
-  const wrong = (source: string): number =>
-    [...versions.keys()].filter((id) => id.includes(source) && stored.get(id) !== subscription(id).status).length;
-  return { wrong: wrong('stripe'), wrongWithoutSerialize: wrong('unlocked'), kills };
+  /** Changes these subscriptions, and returns how many of the source's are wrong once every event is processed. */
+  async function change(source: string, first: number, count: number): Promise<number> {
+    const deliveries = deliveriesOf(source, first, count);
+    await Promise.all(Array.from({ length: SENDERS }, () => send(deliveries)));
+    expect(fetches).toBeGreaterThan(0);
+    await expect.poll(processed, { timeout: 300_000, interval: 1000 }).toBe(versions.size * CHANGES);
+    const rows = await (database === undefined ? scan(tables.billing) : runSql(database, 'table ledger.subscriptions'));
+    const stored = new Map(rows.map(({ id, sk, status }) => [sk ?? id, status]));
+    return [...versions.keys()].filter((id) => id.includes(source) && stored.get(id) !== subscription(id).status)
+      .length;
+  }
+
+  const wrong = await change('stripe', 0, SUBSCRIPTIONS);
+  let wrongWithoutSerialize = 0;
+  for (let first = 0; first < SUBSCRIPTIONS && wrongWithoutSerialize === 0; first += CONTROL_GROUP)
+    wrongWithoutSerialize = await change('unlocked', first, CONTROL_GROUP);
+  return { wrong, wrongWithoutSerialize, kills };
 }
