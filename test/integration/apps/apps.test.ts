@@ -93,6 +93,7 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), `oncehook-${name}-`));
     await installOriginal(name, folder);
+    if (hasAllRuns) await run('npm run build', folder);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -131,8 +132,6 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
 
   if (hasAllRuns) {
     it('applies some credits twice under injected faults if its route is not wrapped in db.route', async () => {
-      await run('npm run build', folder);
-
       await runWithFaults({ exactlyOnce: false });
 
       expect(await doubledAmounts()).not.toEqual([]);
