@@ -11,7 +11,7 @@ import { withSeenValues } from './select-messages.ts';
 export function addDlqCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const dlq = program
     .command('dlq')
-    .summary('list, redrive and discard parked events and dead-lettered messages')
+    .summary('list, redrive and discard parked events and messages')
     .description(
       'Works with a dead-letter queue (DLQ). With history, it includes parked events that SQS has deleted. The outbox DLQ includes held messages, which `events park --messages` has parked and which are still in their queue.',
     )
@@ -98,7 +98,7 @@ const VISIBILITY_NOTE = `
 SQS hides the messages from other operators while this command runs.`;
 
 const LIST_HELP = `${VISIBILITY_NOTE}
-The reason "receives" means that SQS dead-lettered the message after too many receives.
+The reason "receives" means that SQS moved the message here after too many receives.
 --source also lists the repairs of that source. To redrive or discard them, pass --source repair:NAME:SOURCE.
 
 Exit codes:

@@ -85,7 +85,7 @@ async function switchMapping(worker: OperatorWorker, clock: Clock, wanted: 'Enab
 
 /** A warning about the inline sources that a pause does not stop, or `undefined` if every source is queued. */
 export async function describeUnheld(deployment: Deployment): Promise<string | undefined> {
-  const fix = "Set `process: 'queued'` on a source, and deploy, to hold its events.";
+  const fix = "Set `process: 'queued'` on a source, and deploy, to pause its events too.";
   const sources = await deployedSources(deployment);
   if (sources === undefined)
     return `A pause does not hold inline sources, and the source definitions could not be read. ${fix}`;

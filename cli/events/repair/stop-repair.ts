@@ -86,7 +86,7 @@ export async function stopRepair(
   for (const source of selected) {
     if (own.messages > 0)
       terminal.note(
-        `To hold the messages that are not consumed yet: ${suggest(`events park --messages${sourceFlags({ source })}`)}`,
+        `To park the messages that are not consumed yet: ${suggest(`events park --messages${sourceFlags({ source })}`)}`,
       );
     if (own.applied + own.running + own.possiblyApplied > 0)
       terminal.note(
