@@ -1,7 +1,12 @@
 import { anchorOf, anchorsOf, sectionOf } from '../docs/pages.ts';
 
 /** The main guide comes last, because it keeps the headings of some sections that it only links to. */
-const LEDGER_GUIDES = ['docs/guides/ledger-import.md', 'docs/guides/ledger-rollback.md', 'docs/guides/ledger.md'];
+const LEDGER_GUIDES = [
+  'docs/guides/ledger-import.md',
+  'docs/guides/ledger-rollback.md',
+  'docs/reference/ledger-recovery.md',
+  'docs/guides/ledger.md',
+];
 
 const guideWith = (heading: string): string =>
   LEDGER_GUIDES.find((page) => anchorsOf(page).includes(anchorOf(heading))) ?? 'docs/guides/ledger.md';
@@ -15,7 +20,7 @@ export const samplesOf = (heading: string, page = guideWith(heading)): string[] 
 /** Edits the text of `lambda/webhooks.ts` as "Correct wrong credits" says. */
 export function addRepair(template: string, webhooks: string): string {
   const [sample = ''] = samplesOf('Correct wrong credits');
-  const repair = template === 'stripe-postgres' ? sample.replace(': reprice }', ': db.handler(reprice) }') : sample;
+  const repair = template === 'stripe-postgres' ? sample.replace(/^const repairs.*\n\/\/.*?: /m, '') : sample;
   return webhooks
     .replace('export const sources', (found) => `${repair}\n${found}`)
     .replace(' on: {', ' repairs, on: {');
@@ -24,16 +29,15 @@ export function addRepair(template: string, webhooks: string): string {
 /** The files that the ledger guide has the reader of this template save, by their paths. */
 export function guideFiles(template: string): Record<string, string> {
   const isSql = template === 'stripe-postgres';
-  const shared = [
-    "Add Stripe's facts",
-    'Run the import',
-    'Correct the accounts of an import',
-    "Prepare the other system's handler",
-  ];
+  const shared = ["Add Stripe's facts", 'Run the import', 'Correct the accounts of an import'];
   const files = [
     ...shared.map((heading) => samplesOf(heading)[0]),
     ...['Connect a script', 'Export the ledger'].map((heading) => samplesOf(heading)[isSql ? 1 : 0]),
-    ...(isSql ? [] : samplesOf('Import again after a rollback').slice(1)),
+    // Only `stripe-postgres` installs the types of `pg`, which the other system's handler imports.
+    ...samplesOf(isSql ? "Prepare the other system's handler" : 'Import again after a rollback')
+      .slice(1)
+      .map((code) => code.replace('// apply-copied', '// lambda/apply-copied')),
+    ...(isSql ? samplesOf('Load the export').slice(0, 1) : []),
   ];
   return {
     ...Object.fromEntries(files.map((code = '') => [code.slice('// '.length, code.indexOf('\n')), code])),

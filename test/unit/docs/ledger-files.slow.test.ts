@@ -6,9 +6,11 @@ import { openLedger } from '../../support/payments/open-ledger.ts';
 import { samplesOf } from '../../support/payments/readme.ts';
 
 const IMPORT = 'docs/guides/ledger-import.md';
+const RECOVERY = 'docs/reference/ledger-recovery.md';
 const filesOn = (page: string) =>
   blocksOf(page).flatMap(({ language, code }) => (language === 'json' ? JSON.parse(code) : []));
-const [credited, exported] = filesOn(IMPORT);
+const [credited] = filesOn(IMPORT);
+const [exported] = filesOn(RECOVERY);
 const [rolledBack] = filesOn('docs/guides/ledger-rollback.md');
 
 it("the scripts turn the guide's first file into the other two", async () => {
@@ -23,21 +25,29 @@ it("the scripts turn the guide's first file into the other two", async () => {
   onTestFinished(() => void vi.unstubAllGlobals());
   writeJson('credited.json', credited);
 
-  for (const heading of ["Add Stripe's facts", 'Run the import', 'Export the ledger']) {
-    await runScript(samplesOf(heading)[0] ?? '');
-  }
+  const [addFacts = '', , totals] = samplesOf("Add Stripe's facts");
+  const { lines } = await runScript(addFacts);
+  for (const heading of ['Run the import', 'Export the ledger']) await runScript(samplesOf(heading)[0] ?? '');
 
+  expect(lines).toEqual([totals]);
   expect([readJson('export.json'), readJson('rollback.json')]).toEqual([exported, rolledBack]);
 });
 
-it.each([0, 1])('the next event takes what row %i of the example of granted says', async (n) => {
-  const row = rowsOf(IMPORT, "Export the other system's data").slice(2)[n] ?? expect.fail();
-  const [, balance = 0, granted, taken = 0] = row.map(Number);
+it.each([0, 1])('the next event takes what row %i of the example of takenBack says', async (n) => {
+  const row = rowsOf(RECOVERY, 'Export a system that keeps only balances').slice(2)[n] ?? expect.fail();
+  const [, balance = 0, takenBack = 0, taken = 0] = row.map(Number);
   const { app, ledger, receiver, readBalances } = await openLedger('stripe-credits');
-  const payments = { pi_1: { ...exported.payments.pi_1, granted } };
+  const payments = { pi_1: { ...exported.payments.pi_1, granted: 500 - takenBack } };
   await app.importLedger(ledger, { balances: { ada: balance }, payments });
 
   await receiver.send('stripe', refund('re_1', 200));
 
   expect(await readBalances()).toEqual({ ada: balance - taken });
+});
+
+it.each([undefined, null, '100'])('the script refuses a takenBack of %j', async (takenBack) => {
+  const { writeJson, runScript } = await openLedger('stripe-credits');
+  writeJson('credited.json', { ...credited, payments: { pi_1: { ...credited.payments.pi_1, takenBack } } });
+
+  await expect(runScript(samplesOf("Add Stripe's facts")[0] ?? '')).rejects.toThrow('pi_1');
 });

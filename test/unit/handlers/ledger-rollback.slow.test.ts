@@ -1,16 +1,20 @@
 /** Runs the ledger guide's scripts through a cutover, a rollback and a second cutover, with a model of the other system. */
-import { writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Payment } from '../../../examples/stripe-credits/lambda/payment.ts';
 import { dispute, paid, refund } from '../../../examples/stripe-credits/test/scenarios.ts';
+import { loadApplyCopied, OTHER_TABLES } from '../../support/payments/apply-copied.ts';
 import { LEDGERS, openLedger } from '../../support/payments/open-ledger.ts';
 import { createOtherSystem } from '../../support/payments/other-system.ts';
 import { samplesOf } from '../../support/payments/readme.ts';
+import { startPglite } from '../../support/pglite.ts';
 
 /**
  * When an event arrives. `before` and `after` reach the other system, and `during` and `again` reach the ledger. The
  * other system misses `missed` and `stuck` before its export. The ledger has not applied `stuck` and `noted` at the rollback.
  */
 type Phase = 'before' | 'missed' | 'stuck' | 'during' | 'noted' | 'after' | 'again';
+
+const earlier: Phase[] = ['before', 'missed', 'stuck', 'during', 'noted', 'after'];
 
 const [fifth, failure] = [refund('re_1', 200), refund('re_1', 200, 'failed')];
 const [lost, won] = [dispute('lost'), dispute('won')];
@@ -72,11 +76,17 @@ function stubStripe(events: ReturnType<typeof eventsOf>): void {
 describe.each(LEDGERS)('the ledger guide, in %s', (template) => {
   it('keeps every balance and subscription through a rollback and a second cutover', async () => {
     const shop = await openLedger(template);
-    const { app, receiver, ledger, pglite, project, read, readBalances, readJson, writeJson, runScript } = shop;
+    const { app, receiver, ledger, pglite, read, readBalances, readJson, writeJson, runScript } = shop;
     const other = createOtherSystem();
-    const copied = new Set<string>();
-    writeFileSync(`${project}/lambda/apply-fact.ts`, scriptIn("Prepare the other system's handler"));
-    const { applyFact } = await import(`${project}/lambda/apply-fact.ts`);
+    const otherDb = await startPglite();
+    onTestFinished(() => otherDb.close());
+    await otherDb.exec(OTHER_TABLES);
+    const query = otherDb.query.bind(otherDb);
+    const pool = { query, connect: async () => ({ query, release: () => undefined }) };
+    const sessions = eventsOf(...earlier).flatMap(({ type, data }) =>
+      type.startsWith('checkout.') ? data.object : [],
+    );
+    const applyCopied = await loadApplyCopied(pool, sessions);
 
     async function sendToLedger(...phases: Phase[]): Promise<void> {
       for (const event of eventsOf(...phases)) {
@@ -84,24 +94,20 @@ describe.each(LEDGERS)('the ledger guide, in %s', (template) => {
       }
     }
 
-    function sendToOther(events: ReturnType<typeof eventsOf>): void {
-      for (const event of events) {
-        const { object } = event.data;
-        const record = other.payments[object.payment_intent];
-        if (record === undefined || !copied.has(object.payment_intent)) {
-          other.handle([event]);
-          continue;
-        }
-        const pack = { accountId: object.client_reference_id, credits: 500, amount: object.amount_total };
-        const facts = { checkout: { pack }, refund: { refund: object }, charge: { dispute: object } };
-        const change = applyFact(record, Object(facts)[event.type.split('.')[0]]);
-        if (change !== 0) other.add(`${record.pack?.accountId}`, change);
-      }
+    /** The model keeps the whole state, so it takes over what the guide's function has written. */
+    async function sendToOther(events: ReturnType<typeof eventsOf>): Promise<void> {
+      for (const event of events) if (!(await applyCopied(event))) other.handle([event]);
+      const changes = await query<{ id: string; credits: number }>('delete from accounts returning *');
+      for (const { id, credits } of changes.rows) other.add(id, credits);
+      const records = await query<{ id: string; record: Payment }>('table records');
+      for (const { id, record } of records.rows) other.payments[id] = record;
     }
 
     async function importTwice(...happened: Phase[]): Promise<void> {
       const payments = Object.entries(other.payments).flatMap(([id, { pack, granted }]) =>
-        pack === undefined ? [] : [[id, { accountId: pack.accountId, credits: pack.credits, granted }]],
+        pack === undefined
+          ? []
+          : [[id, { accountId: pack.accountId, credits: pack.credits, takenBack: pack.credits - granted }]],
       );
       // The guide asks for every account, even an empty one.
       for (const accountId of Object.keys(ACCOUNTS)) other.add(accountId, 0);
@@ -127,18 +133,15 @@ describe.each(LEDGERS)('the ledger guide, in %s', (template) => {
     await runScript(scriptIn('Export the ledger', pglite ? 1 : 0));
     const { accounts, payments, subscriptions = [] } = readJson('rollback.json');
     for (const { accountId, credits } of accounts) other.balances[accountId] = credits;
-    for (const { paymentId, payment } of payments) {
-      other.payments[paymentId] = payment;
-      copied.add(paymentId);
-    }
+    for (const { paymentId, payment } of payments)
+      await query('insert into records values ($1, $2)', [paymentId, payment]);
     const statuses = Object.fromEntries(subscriptions.map(({ id, status }: Record<string, string>) => [id, status]));
     expect(statuses).toEqual(pglite ? { sub_sample_1: 'canceled', sub_sample_2: 'active' } : {});
-    sendToOther(eventsOf('stuck', 'noted', 'after'));
+    await sendToOther(eventsOf('stuck', 'noted', 'after'));
     other.add('spender', -20);
     expectBalances(other.balances, 2, 'after the rollback');
-    const earlier: Phase[] = ['before', 'missed', 'stuck', 'during', 'noted', 'after'];
     for (const event of eventsOf(...earlier).toReversed()) {
-      sendToOther([event]);
+      await sendToOther([event]);
       expectBalances(other.balances, 2, `after a resent ${event.type}`);
     }
 
