@@ -1,6 +1,6 @@
 /**
- * Undoes a script's damage in a live DynamoDB table, and keeps later writes. See "Restore data" in
- * docs/operations/restore.md. This is a sample, not public API.
+ * Undoes a script's damage in a live DynamoDB table, and keeps later writes. See "A script deleted items, or changed
+ * more than balances" in docs/reference/recovery.md. This is a sample, not public API.
  *
  * An item is corrected only if its two copies differ by exactly the described damage, and it still has the damaged values.
  * The correction commits with an entry in a log table. Without that, a second run would refill a zeroed balance that was

@@ -1,4 +1,5 @@
 import { DynamoDB } from '@aws-sdk/client-dynamodb';
+import { type Incident as Balances, correctBalances } from '../../../docs/operations/samples/correct-balances.mts';
 import { type Incident, type Item, undoDamage } from '../../../docs/operations/samples/undo-damage.mts';
 import type { DynamoStage } from '../dynamodb-stage.ts';
 
@@ -39,6 +40,14 @@ export async function anIncident({ client }: DynamoStage, table: string, damage:
       await copy(`before${suffix}`);
       await action();
       await copy(`after${suffix}`);
+    },
+    /** Returns the printed text. */
+    async correct(changes: Partial<Balances> = {}): Promise<string> {
+      const lines: string[] = [];
+      const tables = { table, before: 'before', after: 'after', log: 'undo-log' };
+      const incident = { ...tables, attribute: 'credits', changes: {}, apply: true, ...changes };
+      await correctBalances(incident, db, (line) => lines.push(line));
+      return lines.join('\n');
     },
     /** Returns the printed text. */
     async undo(changes: Partial<Incident> = {}): Promise<string> {
