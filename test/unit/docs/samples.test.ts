@@ -37,7 +37,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/operations/data.md sql': 'test/support/postgres/guide.ts',
   'docs/operations/failed-events.md text': 'test/unit/docs/failed-events-output.test.ts',
   'docs/operations/reconcile.md text': 'test/unit/cli/reconcile/guide.test.ts',
-  'docs/operations/repair.md text': 'test/unit/docs/repair-guide.test.ts',
+  'docs/operations/repair.md text': 'test/unit/docs/repair-guide.slow.test.ts',
   'docs/operations/stop-and-discard.md text': 'test/unit/docs/failed-events-output.test.ts',
   'docs/reference/database-clients.md js': 'test/integration/postgres/ambient/reference.test.ts',
   'docs/reference/database-clients.md prisma': 'test/integration/postgres/versions/bundles.test.ts',

@@ -14,6 +14,7 @@ import { withDryRuns } from '../../support/history/dry-runs.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { EVENTS } from '../../support/receiver.ts';
 import * as ledger from './a-refund-ledger.ts';
+import { loadModule } from './load-sample.ts';
 
 const PAGE = 'docs/operations/repair.md';
 const tables = { accounts: { partitionKey: 'accountId' }, payments: { partitionKey: 'invoice' } };
@@ -97,6 +98,20 @@ it("the page's fixed amount corrects a payment once, although it has a twin and 
   }
 
   expect(receiver.items('accounts')).toEqual([{ accountId: 'cus_1', balance_usd: 100 }]);
+});
+
+it("the page's fixed amount leaves the events in its list alone", async () => {
+  const code = blocksOf(PAGE).find(({ file }) => file === 'lambda/subtract-excess.ts')?.code ?? '';
+  const { subtractExcess = expect.fail() } = loadModule<Handler>(code.replace('= []', "= ['evt_2']"));
+  await using receiver = await testReceiver({ sources: ledger.sourcesWith(subtractExcess), tables });
+  for (const n of [1, 2])
+    await receiver.send('stripe', anEvent(`evt_${n}`, 'invoice.paid', { id: `in_${n}`, amount_paid: 100 }));
+  receiver.seed('accounts', { accountId: 'cus_1', balance_usd: 1100 });
+
+  receiver.repair('tenfold-credit', 'stripe');
+  await receiver.drain();
+
+  expect(receiver.items('accounts')).toEqual([{ accountId: 'cus_1', balance_usd: 200 }]);
 });
 
 it("the page's repair refuses an invoice in another currency", async () => {
@@ -311,7 +326,8 @@ it('the page undoes an interrupted wrong repair of 200 invoices, among concurren
       if ((await Promise.all([h.work(), h.work(), refunding]))[0] === 'nothing') h.clock.advance(60_000);
     }
   }
-  const [stop = '', list = '', undo = '', correct = '', discard = ''] = commandsOf(PAGE).filter(isForAWrongRepair);
+  const [stop = '', , undo = '', correct = '', discard = ''] = commandsOf(PAGE).filter(isForAWrongRepair);
+  const list = 'events list --source repair:tenfold-credit:stripe --status processed --limit 10000';
   release('3f9a1c', tenfold);
   for (let n = 0; n < 200; n += 1) await pay(n);
   release('wrong', credit, { 'tenfold-credit': wrong });
