@@ -9,22 +9,19 @@ import { TWIN_MISMATCH } from '../lambda/core/inbox/inbox-row.ts';
 const escaped = (text: string): string =>
   text.replaceAll(/`[^`]+`|[<*\\]/g, (match) => (match.startsWith('`') ? match : `\\${match}`));
 
-/** The files in `procedures/`. Each replaces the last paragraph of its advice, which only leads to it. */
-const PROCEDURES: Readonly<Record<string, string>> = {
-  [TWIN_MISMATCH]: 'twin-mismatch.md',
-  'unused-name': 'unused-name.md',
-  'work-in-step': 'work-in-step.md',
-};
+/** The warnings whose file in `procedures/` spells out their advice. Only its first sentence, the definition, stays. */
+const SPELLED_OUT: readonly string[] = ['suspect-name', 'unused-name', 'late-name', 'work-in-step'];
 
-function section(name: string, advice: readonly string[]): string {
-  const file = PROCEDURES[name];
-  const printed = advice.map(escaped);
-  const paragraphs =
-    file === undefined
-      ? printed
-      : printed.with(-1, readFileSync(join(import.meta.dirname, 'procedures', file), 'utf8').trim());
-  return `## \`${name}\`\n\n${paragraphs.join('\n\n')}\n`;
+const read = (file: string): string => readFileSync(join(import.meta.dirname, 'procedures', file), 'utf8').trim();
+
+function paragraphsOf(name: string, printed: readonly string[]): readonly string[] {
+  if (SPELLED_OUT.includes(name)) return [printed.join(' ').replace(/(?<=\.) .*/, ''), read(`${name}.md`)];
+  // The last paragraph of this advice only leads to the procedure.
+  return name === TWIN_MISMATCH ? printed.with(-1, read('twin-mismatch.md')) : printed;
 }
+
+const section = (name: string, advice: readonly string[]): string =>
+  `## \`${name}\`\n\n${paragraphsOf(name, advice.map(escaped)).join('\n\n')}\n`;
 
 /** The text of `docs/reference/advice.md`. */
 export function renderAdvice(): string {
@@ -32,7 +29,7 @@ export function renderAdvice(): string {
     '# Advice for warnings and `TwinMismatch`\n',
     'Read only the section whose name `events show` or `inbox show` printed for your event. An event with a warning has committed, but its data may be wrong.',
     'An event with the error `TwinMismatch` is parked, and has not been applied.\n',
-    'For a deployed receiver, add `--stack` to each command. If a line of a list has a tenant, add `--tenant` to the commands for that line. The sample lists show only the fields that you need.\n',
+    'For a deployed receiver, add `--stack` to each command. If a line of a list has a tenant, add `--tenant` to the commands for that line. The sample lists show only the fields that you need. Where the advice says `strict: true`, you can set `strictLevel: 2`, which includes it.\n',
     'Several sections are about [`work.alsoOnce`](../guides/handlers.md#one-event-is-not-one-payment). It takes a *name* for a change, such as one payment, and optionally *facts*, such as its amount.',
     'The first event with that name is applied, and *holds* the name. Later events with the name are its *twins*, and are skipped.',
     'A [replay](../operations/repair.md#replay-events) runs the handler again, and repeats its writes. The [glossary](glossary.md#terms) defines the other terms.\n',

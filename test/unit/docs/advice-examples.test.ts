@@ -31,9 +31,10 @@ async function follow(h: Ledger, link: string, before: (command: string) => unkn
     }
     for (const line of language === 'sh' ? lines : []) {
       await before(line);
-      const result = await h.run(line.replace('npx oncehook ', '') + (line.includes(' show ') ? '' : ' --yes'));
+      const [, command = '', wanted = ''] = /^npx oncehook (.+?)(?: \| grep -F '(.+)')?$/.exec(line) ?? [];
+      const result = await h.run(command + (/ show |events list/.test(line) ? '' : ' --yes'));
       expect(result.code, `${line}\n${result.notes}`).toBe(0);
-      ({ printed, notes } = result);
+      [printed, notes] = [result.printed.filter((each) => each.includes(wanted)), result.notes];
       if (/redrive|replay/.test(line)) await h.workAll();
     }
   }
@@ -134,4 +135,26 @@ it('the unused-name example credits the skipped payment and the pending one, eac
   for (const order of ['1001', '1002', '1003']) await send(`late_${order}`, order);
 
   expect(await h.balances()).toEqual({ 1001: 500, 1002: 500, 1003: 500 });
+});
+
+it('the suspect-name example credits the skipped order, and skips a late twin of the applied one', async () => {
+  const h = await aLedger();
+  const line = blocksOf(PAGE).find(({ language }) => language === 'js')?.code ?? '';
+  function deploy(code: string): void {
+    const paid: Handler = async (event, work) => {
+      loadModule(code, { work, order: event.body });
+      await credit(500)({ ...event, id: String(Object(event.body).number) }, work);
+    };
+    h.release(String(code.length), { on: { paid } });
+  }
+  const send = (id: string, number: number) => h.deliver(id, 'paid', { number }, 'ledger');
+  deploy("work.alsoOnce('paid:' + order.orderId);");
+  await send('evt_1', 1001);
+  await send('evt_2', 1002);
+
+  deploy(line);
+  await follow(h, `${PAGE}#suspect-name`, () => undefined);
+  for (const number of [1001, 1002]) await send(`late_${number}`, number);
+
+  expect(await h.balances()).toEqual({ 1001: 500, 1002: 500 });
 });
