@@ -5,6 +5,7 @@ import { testReceiver } from '../../../packages/local/testing.ts';
 import { root, rowsOf, textOf } from '../../support/docs/pages.ts';
 import { samplesOf } from '../../support/payments/readme.ts';
 import { LEDGER_TABLES as tables } from '../../support/payments/template.ts';
+import { loadModule } from './load-sample.ts';
 
 // A static import would apply the template's declaration of `Topics` to the whole repository.
 const { sources: ledger } = await import(`${root}/examples/stripe-credits/lambda/webhooks.ts`);
@@ -46,8 +47,23 @@ it.each([0, 20])("the template gives the example's figures, with %i days between
   }
 });
 
+it("the guide's refund keeps a failure, whatever arrives after it", async () => {
+  const [, call = expect.fail()] = samplesOf(PATTERN, PAGE);
+  const payment = { refunds: {} };
+  const record = (_work: unknown, _id: string, addFact: (payment: object) => void) => addFact(payment);
+  const { apply = expect.fail() } = loadModule<(refund: object) => Promise<void>>(
+    `export async function apply(refund) { ${call} }`,
+    { record, work: {} },
+  );
+
+  await apply(refund);
+  expect(payment.refunds).toEqual({ re_1: 200 });
+  for (const status of ['failed', 'succeeded']) await apply({ ...refund, status });
+  expect(payment.refunds).toEqual({ re_1: 0 });
+});
+
 it("the function that the guide shows is the template's", () => {
-  const [, record = expect.fail()] = samplesOf(PATTERN, PAGE);
+  const [, , record = expect.fail()] = samplesOf(PATTERN, PAGE);
 
   expect(textOf('examples/stripe-credits/lambda/ledger.ts')).toContain(record);
 });
