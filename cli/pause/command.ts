@@ -14,7 +14,7 @@ interface PauseOptions extends TargetOptions {
 
 export function addPauseCommands(program: Command, context: Context, end: (code: ExitCode) => void): void {
   withTargetOptions(program.command('pause'), 'print one JSON object')
-    .summary('hold queued events, for example during a migration')
+    .summary('pause queued events, for example during a migration')
     .description(
       'Stops the worker. Deliveries are still acknowledged and queued. Returns once running attempts have ended.',
     )
@@ -64,7 +64,7 @@ Exit codes:
   1  error`;
 
 const PAUSE_HELP = `
-A pause holds forwarded events, queued sources and all retries. It does not hold the first attempt of an inline
+A pause stops forwarded events, queued sources and all retries. It does not stop the first attempt of an inline
 source, or the outbox consumer. SQS deletes an event after 14 days in the queue; an alarm fires after 7.
 ${EXIT_CODES}
 

@@ -88,8 +88,8 @@ export async function describeUnheld(deployment: Deployment): Promise<string | u
   const fix = "Set `process: 'queued'` on a source, and deploy, to pause its events too.";
   const sources = await deployedSources(deployment);
   if (sources === undefined)
-    return `A pause does not hold inline sources, and the source definitions could not be read. ${fix}`;
+    return `A pause does not stop inline sources, and the source definitions could not be read. ${fix}`;
   const inline = [...sources.values()].filter(({ process }) => process !== 'queued').map(({ name }) => name);
   if (inline.length === 0) return undefined;
-  return `A pause does not hold these inline sources, whose first attempt runs on delivery: ${inline.join(', ')}. ${fix}`;
+  return `A pause does not stop these inline sources, whose first attempt runs on delivery: ${inline.join(', ')}. ${fix}`;
 }
