@@ -47,6 +47,8 @@ it.each([0, 1])('the next event takes what row %i of the example of takenBack sa
 
 it.each([undefined, null, '100'])('the script refuses a takenBack of %j', async (takenBack) => {
   const { writeJson, runScript } = await openLedger('stripe-credits');
+  vi.stubGlobal('fetch', async () => Response.json({ data: [], has_more: false }));
+  onTestFinished(() => void vi.unstubAllGlobals());
   writeJson('credited.json', { ...credited, payments: { pi_1: { ...credited.payments.pi_1, takenBack } } });
 
   await expect(runScript(samplesOf("Add Stripe's facts")[0] ?? '')).rejects.toThrow('pi_1');

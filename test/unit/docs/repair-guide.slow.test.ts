@@ -8,7 +8,7 @@ import { attempt } from '../../../lambda/testing.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
 import { createChance } from '../../support/chance.ts';
 import { TABLES } from '../../support/config.ts';
-import { blocksOf, commandsOf, commandWith, root, sectionOf } from '../../support/docs/pages.ts';
+import { blocksOf, codeOf, commandsOf, commandWith, root, sectionOf } from '../../support/docs/pages.ts';
 import { aHistory } from '../../support/history/a-history.ts';
 import { withDryRuns } from '../../support/history/dry-runs.ts';
 import { sdkError } from '../../support/protocol.ts';
@@ -327,7 +327,9 @@ it('the page undoes an interrupted wrong repair of 200 invoices, among concurren
     }
   }
   const [stop = '', , undo = '', correct = '', discard = ''] = commandsOf(PAGE).filter(isForAWrongRepair);
-  const list = 'events list --source repair:tenfold-credit:stripe --status processed --limit 10000';
+  const listing =
+    codeOf('docs/reference/recovery.md').find((code) => code.includes('--source repair:')) ?? expect.fail();
+  const list = listing.replace('NAME:SOURCE', 'tenfold-credit:stripe');
   release('3f9a1c', tenfold);
   for (let n = 0; n < 200; n += 1) await pay(n);
   release('wrong', credit, { 'tenfold-credit': wrong });

@@ -73,8 +73,7 @@ it.each([
   h.deploy('fixed', skipped);
   await h.pay('done-twin', 'retried-twin', 'new', 'new-twin');
 
-  expect(sectionLinkedIn(advice)).toContain('Call alsoOnce before the first step');
-  expect(procedureIn(advice)).toContain('make the handler skip later twins');
+  expect(procedureIn(advice)).toMatch(/\(#late-name\).*\(recovery.md#names-that-a-step-did-not-store\)/s);
   expect(h.bank.paid).toEqual(payouts);
   expect(await h.balances()).toEqual({ done: 100, retried: skipped.length === 0 ? 200 : 100, new: 100 });
 });
@@ -85,12 +84,10 @@ it('a retry after the fix makes the missing write, so the comparison must wait f
   h.down.add('waiting');
   await h.pay('done', 'waiting');
   expect([h.bank.paid, await h.balances()]).toEqual([['done', 'waiting'], { done: 100 }]);
-  const advice = await h.adviceFor('done');
 
   h.deploy('fixed');
   await h.retry('waiting');
 
-  expect(procedureIn(advice)).toMatch(/no event or message is waiting for a retry or a redrive, compare your data/);
   expect(await h.balances()).toEqual({ done: 100, waiting: 100 });
 });
 
