@@ -1,5 +1,5 @@
 /** Renders the advice that the CLI prints, so that a search of the manual finds it, and the procedures that it links to. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mismatchAdvice } from '../cli/records/mismatch-advice.ts';
 import { ADVICE } from '../lambda/core/event-warning.ts';
@@ -9,15 +9,18 @@ import { TWIN_MISMATCH } from '../lambda/core/inbox/inbox-row.ts';
 const escaped = (text: string): string =>
   text.replaceAll(/`[^`]+`|[<*\\]/g, (match) => (match.startsWith('`') ? match : `\\${match}`));
 
-/** The warnings whose file in `procedures/` spells out their advice. Only its first sentence, the definition, stays. */
-const SPELLED_OUT: readonly string[] = ['suspect-name', 'unused-name', 'late-name', 'work-in-step'];
-
-const read = (file: string): string => readFileSync(join(import.meta.dirname, 'procedures', file), 'utf8').trim();
+/** The file in `procedures/` with this name, if there is one. */
+function procedureOf(name: string): string | undefined {
+  const file = join(import.meta.dirname, 'procedures', `${name}.md`);
+  return existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
+}
 
 function paragraphsOf(name: string, printed: readonly string[]): readonly string[] {
-  if (SPELLED_OUT.includes(name)) return [printed.join(' ').replace(/(?<=\.) .*/, ''), read(`${name}.md`)];
   // The last paragraph of this advice only leads to the procedure.
-  return name === TWIN_MISMATCH ? printed.with(-1, read('twin-mismatch.md')) : printed;
+  if (name === TWIN_MISMATCH) return printed.with(-1, procedureOf('twin-mismatch') ?? '');
+  // A warning's file spells out all of its advice, so only the first sentence, which defines the warning, stays.
+  const procedure = procedureOf(name);
+  return procedure === undefined ? printed : [printed.join(' ').replace(/(?<=\.) .*/, ''), procedure];
 }
 
 const section = (name: string, advice: readonly string[]): string =>
