@@ -131,6 +131,6 @@ function twinConsequences({ key, source }: InboxRow, holder: string): readonly s
     `It was skipped as a twin of ${holder}. If its alsoOnce name is unchanged, has not expired and is not cleared, it will be skipped again. Otherwise it can be applied, even if the change was already made.`,
     `To see which event holds each name now, run: ${suggest(`inbox list --all --source ${shellWord(names)} --json`)}`,
     `Clear the name only while its appliedAs is an event that did nothing: ${suggest('inbox clear --reason TEXT', names, 'NAME')}`,
-    `If you have corrected the name, ${holder} holds only the old one, so a true twin of that event would now apply its change AGAIN.`,
+    `${holder} holds only the name that it had then. If your handler no longer gives its change that name, a true twin of that event would now apply its change AGAIN.`,
   ];
 }
