@@ -29,7 +29,7 @@ export function mismatchAsLines(
     ...advice.map((line, n) => [n === 0 ? 'advice' : '', line] as const),
     ['to discard', suggest(`dlq discard ${selection} --reason TEXT`)],
     ['to redrive', suggest(`dlq redrive ${selection}`)],
-    ['for step 2', suggest('inbox list --all --status superseded --json')],
-    ['for step 5', suggest('events replay --reason TEXT', 'SOURCE', 'ID')],
+    ['list twins', suggest('inbox list --all --status superseded --json')],
+    ['replay one', suggest('events replay --reason TEXT', 'SOURCE', 'ID')],
   ];
 }

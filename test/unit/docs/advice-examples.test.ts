@@ -2,20 +2,23 @@
 import { expect, it } from 'vitest';
 import type { Handler, Work } from '../../../lambda/oncehook.ts';
 import { sectionLinkedIn } from '../../support/docs/linked-advice.ts';
-import { blocksOf } from '../../support/docs/pages.ts';
+import { blocksOf, textOf } from '../../support/docs/pages.ts';
 import { aLedger, credit } from '../../support/history/a-bad-release.ts';
 import { loadModule } from './load-sample.ts';
 
 const PAGE = 'docs/reference/advice.md';
+const SHARED_NAME = 'docs/operations/shared-name.md';
+const UNUSED_NAME = 'docs/operations/unused-name.md';
 const WITH_STEPS = 'docs/reference/recovery.md#a-twinmismatch-in-a-handler-with-steps';
 
 type Ledger = Pick<Awaited<ReturnType<typeof aLedger>>, 'run' | 'workAll'>;
 type NamePayment = (work: Work, order: { shop: string; id: string; amount: number; createdAt: Date }) => void;
 
-/** The code blocks of a section. The manual's source `stripe` is `ledger` here. */
+/** The code blocks of a page or section. The manual's source `stripe` is `ledger` here. */
 const blocksIn = (link: string) =>
   [
-    ...sectionLinkedIn(`node_modules/oncehook/${link}`)
+    ...(link.includes('#') ? sectionLinkedIn(`node_modules/oncehook/${link}`) : textOf(link))
+      .replaceAll(' --stack Webhooks', '')
       .replaceAll('stripe', 'ledger')
       .matchAll(/```(\w+)\n(.+?)\n *```/gs),
   ].map(([, language, code = '']) => ({ language, lines: code.split('\n').map((line) => line.trim()) }));
@@ -32,7 +35,7 @@ async function follow(h: Ledger, link: string, before: (command: string) => unkn
     for (const line of language === 'sh' ? lines : []) {
       await before(line);
       const [, command = '', wanted = ''] = /^npx oncehook (.+?)(?: \| grep -F '(.+)')?$/.exec(line) ?? [];
-      const result = await h.run(command + (/ show |events list/.test(line) ? '' : ' --yes'));
+      const result = await h.run(command.replace(/'.+'/, 'TEXT') + (/ show |events list/.test(line) ? '' : ' --yes'));
       expect(result.code, `${line}\n${result.notes}`).toBe(0);
       [printed, notes] = [result.printed.filter((each) => each.includes(wanted)), result.notes];
       if (/redrive|replay/.test(line)) await h.workAll();
@@ -43,8 +46,11 @@ async function follow(h: Ledger, link: string, before: (command: string) => unkn
 const byOrder: NamePayment = (work, { id, amount }) => work.alsoOnce(`paid:${id}`, { amount });
 
 function loadNamePayment(): NamePayment {
-  const code = blocksOf(PAGE).find(({ language }) => language === 'ts')?.code ?? '';
-  return loadModule<NamePayment>(code)['namePayment'] ?? expect.fail('the sample has no namePayment');
+  const code = blocksOf(SHARED_NAME).find(({ language }) => language === 'ts')?.code ?? '';
+  const { nameOf = expect.fail('the sample has no nameOf') } = loadModule<(order: object) => string>(code);
+  return function renamed(work, order) {
+    work.alsoOnce(nameOf(order), { amount: order.amount });
+  };
 }
 
 /** @param payOut The handler's step, which returns the amount to book. */
@@ -79,12 +85,23 @@ it('the TwinMismatch example credits each payment once, also for late twins and 
   for (const [n, [shop, order, amount]] of payments.entries()) await h.send(`evt_${n + 1}`, shop, order, amount);
   expect(await h.balances()).toEqual({ 'shop-a': 7400 });
 
-  await follow(h, `${PAGE}#twinmismatch`, (line) => line.includes('redrive') && h.deploy(loadNamePayment()));
+  await follow(h, SHARED_NAME, (line) => line.includes('redrive') && h.deploy(loadNamePayment()));
   for (const [n, [shop, order, amount]] of payments.entries()) await h.send(`late_${n}`, shop, order, amount);
   for (const [n, shop] of ['shop-a', 'shop-b', 'shop-b'].entries())
     await h.send(`new_${n}`, shop, '2000', 1, '2099-01-02');
 
   expect([await h.balances(), h.parked()]).toEqual([{ 'shop-a': 7401, 'shop-b': 9501 }, []]);
+});
+
+it('the example of one payment that was reported twice discards the second report', async () => {
+  const h = await twoShops();
+  await h.send('evt_1', 'shop-a', '1001', 4900);
+  await h.send('evt_2', 'shop-a', '1001', 7000);
+  expect(h.parked()).toHaveLength(1);
+
+  await follow(h, `${PAGE}#twinmismatch`, () => undefined);
+
+  expect([await h.balances(), h.parked()]).toEqual([{ 'shop-a': 4900 }, []]);
 });
 
 it('the example with steps makes the payout that two events shared, and books its own amount', async () => {
@@ -128,7 +145,7 @@ it('the unused-name example credits the skipped payment and the pending one, eac
 
   await follow(
     h,
-    `${PAGE}#unused-name`,
+    UNUSED_NAME,
     (line) => line.includes('clear') && h.run('inbox clear also: order:1002 --reason unused-name --yes'),
   );
   expect(await h.balances()).toEqual({ 1001: 500, 1003: 500 });

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Handler } from '../../../../../lambda/oncehook.ts';
 import { sectionLinkedIn } from '../../../../support/docs/linked-advice.ts';
+import { commandWith } from '../../../../support/docs/pages.ts';
 import { aLedger, credit } from '../../../../support/history/a-bad-release.ts';
 
 /** Payments are wrongly named by their subscription, unless `renamed` lists them. */
@@ -84,15 +85,18 @@ it.each(['inbox show', 'events show'])('%s does not call a twin applied once its
   expect(await h.shown('e2', show)).not.toMatch(/^ +applied as/m);
 });
 
-it('the printed commands for finding skipped changes are those of the step that their label names', async () => {
+it('the printed commands for finding skipped changes are in the linked procedure, and name no step number', async () => {
   const h = await aSubscription();
   await h.pay('e1', 'in_1', 100);
   await h.pay('e2', 'in_2', 150);
 
   const advice = await h.shown('e2');
 
-  const steps = sectionLinkedIn(advice).split(/^### /m);
-  const labelled = [...advice.matchAll(/for step (\d) +(npx oncehook \w+ \w+)/g)];
-  expect(labelled).toHaveLength(2);
-  for (const [, step, command] of labelled) expect(steps[Number(step)]).toContain(command);
+  const [list = '', replay = ''] = advice.match(/npx oncehook (inbox list .+--json|events replay)/g) ?? [];
+  expect(sectionLinkedIn(advice)).toContain('../operations/shared-name.md');
+  expect([list, replay].map((command) => commandWith('docs/operations/shared-name.md', command))).toEqual([
+    expect.stringContaining('inbox list'),
+    expect.stringContaining('events replay'),
+  ]);
+  expect(advice).not.toMatch(/step \d/);
 });
