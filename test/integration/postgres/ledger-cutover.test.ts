@@ -1,4 +1,4 @@
-/** Runs the SQL that docs/guides/ledger-import.md and docs/guides/ledger-rollback.md give the other system. */
+/** Runs the SQL that docs/guides/ledger-import.md and docs/guides/ledger-rollback-setup.md give the other system. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Pool } from 'pg';
@@ -40,7 +40,7 @@ it('the script that loads an export writes everything or nothing, and only once'
   const { pool, balance, applyCopied } = await anOtherSystem();
   const exported = JSON.parse(samplesOf('Export the ledger')[2] ?? '');
   const cwd = writeProject({
-    'load.ts': samplesOf('Load the export')[0] ?? '',
+    'load.ts': samplesOf('Load the export')[1] ?? '',
     'rollback.json': JSON.stringify({ ...exported, subscriptions: [{ id: 'sub_1', status: 'canceled' }] }),
   });
   const env = { OLD_DATABASE_URL: urlOf(servers().port), PGOPTIONS: '-c search_path=other' };

@@ -2,7 +2,7 @@ import { textOf } from '../docs/pages.ts';
 import { writeProject } from '../postgres/guide.ts';
 import { samplesOf } from './readme.ts';
 
-const [createRecords = '', code = ''] = samplesOf("Prepare the other system's handler");
+const [createRecords = ''] = samplesOf('Load the export');
 
 /** The tables that the guide to a rollback gives the other system. */
 export const OTHER_TABLES = `${createRecords} create table accounts (id text primary key, credits integer not null);`;
@@ -10,7 +10,7 @@ export const OTHER_TABLES = `${createRecords} create table accounts (id text pri
 /** Imports the guide's function, and connects it to a pool and to a Stripe account with these Checkout Sessions. */
 export async function loadApplyCopied(pool: object, sessions: readonly object[] = []) {
   const project = writeProject({
-    'apply-copied.ts': code,
+    'apply-copied.ts': textOf('docs/guides/recipes/apply-copied.ts'),
     'payment.ts': textOf('examples/stripe-credits/lambda/payment.ts'),
   });
   const { applyCopied } = await import(`${project}/apply-copied.ts`);

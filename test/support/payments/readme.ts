@@ -1,9 +1,9 @@
-import { anchorOf, anchorsOf, sectionOf } from '../docs/pages.ts';
+import { anchorOf, anchorsOf, sectionOf, textOf } from '../docs/pages.ts';
 
 /** The main guide comes last, because it keeps the headings of some sections that it only links to. */
 const LEDGER_GUIDES = [
   'docs/guides/ledger-import.md',
-  'docs/guides/ledger-rollback.md',
+  'docs/guides/ledger-rollback-setup.md',
   'docs/reference/ledger-recovery.md',
   'docs/guides/ledger.md',
 ];
@@ -33,14 +33,12 @@ export function guideFiles(template: string): Record<string, string> {
   const files = [
     ...shared.map((heading) => samplesOf(heading)[0]),
     ...['Connect a script', 'Export the ledger'].map((heading) => samplesOf(heading)[isSql ? 1 : 0]),
-    // Only `stripe-postgres` installs the types of `pg`, which the other system's handler imports.
-    ...samplesOf(isSql ? "Prepare the other system's handler" : 'Import again after a rollback')
-      .slice(1)
-      .map((code) => code.replace('// apply-copied', '// lambda/apply-copied')),
-    ...(isSql ? samplesOf('Load the export').slice(0, 1) : []),
+    // Only `stripe-postgres` installs the types of `pg`, which the other system's code imports.
+    samplesOf(isSql ? 'Load the export' : 'Import again after a rollback')[1],
   ];
   return {
     ...Object.fromEntries(files.map((code = '') => [code.slice('// '.length, code.indexOf('\n')), code])),
+    ...(isSql && { 'lambda/apply-copied.ts': textOf('docs/guides/recipes/apply-copied.ts') }),
     'bin/sell.ts': `import type Stripe from 'stripe';\ndeclare const stripe: Stripe;\n${samplesOf('Sell a pack')[0]}`,
   };
 }

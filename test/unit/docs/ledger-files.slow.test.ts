@@ -11,7 +11,7 @@ const filesOn = (page: string) =>
   blocksOf(page).flatMap(({ language, code }) => (language === 'json' ? JSON.parse(code) : []));
 const [credited] = filesOn(IMPORT);
 const [exported] = filesOn(RECOVERY);
-const [rolledBack] = filesOn('docs/guides/ledger-rollback.md');
+const [rolledBack] = filesOn('docs/guides/ledger-rollback-setup.md');
 
 it("the scripts turn the guide's first file into the other two", async () => {
   const { readJson, writeJson, runScript } = await openLedger('stripe-credits');
