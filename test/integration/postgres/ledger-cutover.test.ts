@@ -39,9 +39,14 @@ it("the import's query returns the file that the guide shows", async () => {
 it('the script that loads an export writes everything or nothing, and only once', async () => {
   const { pool, balance, applyCopied } = await anOtherSystem();
   const exported = JSON.parse(samplesOf('Export the ledger')[2] ?? '');
+  // The second began after the import, so the other system lacks it.
+  const subscriptions = [
+    { id: 'sub_1', customer: 'cus_1', status: 'canceled' },
+    { id: 'sub_2', customer: 'cus_2', status: 'active' },
+  ];
   const cwd = writeProject({
     'load.ts': samplesOf('Load the export')[1] ?? '',
-    'rollback.json': JSON.stringify({ ...exported, subscriptions: [{ id: 'sub_1', status: 'canceled' }] }),
+    'rollback.json': JSON.stringify({ ...exported, subscriptions }),
   });
   const env = { OLD_DATABASE_URL: urlOf(servers().port), PGOPTIONS: '-c search_path=other' };
   const load = () => promisify(execFile)(process.execPath, ['load.ts'], { cwd, env });
@@ -49,15 +54,13 @@ it('the script that loads an export writes everything or nothing, and only once'
 
   await expect(load()).rejects.toThrow('"subscriptions" does not exist');
   expect(await balance()).toBe(7);
-  await pool.query("create table subscriptions as select 'sub_1' id, 'active' status");
+  await pool.query('create table subscriptions (id text primary key, customer text, status text)');
+  await pool.query("insert into subscriptions values ('sub_1', 'cus_1', 'active')");
   await load();
   await applyCopied(refund('re_2', 100));
   await expect(load()).rejects.toThrow('already been loaded');
 
-  expect([await balance(), (await pool.query('table subscriptions')).rows]).toEqual([
-    350,
-    [{ id: 'sub_1', status: 'canceled' }],
-  ]);
+  expect([await balance(), (await pool.query('table subscriptions order by id')).rows]).toEqual([350, subscriptions]);
 });
 
 it('two overlapping copies of a refund take its credits once', async () => {
