@@ -45,7 +45,7 @@ it.each([0, 1])('the next event takes what row %i of the example of takenBack sa
   expect(await readBalances()).toEqual({ ada: balance - taken });
 });
 
-it.each([undefined, null, '100'])('the script refuses a takenBack of %j', async (takenBack) => {
+it.each([undefined, null, '100', 501])('the script refuses a takenBack of %j', async (takenBack) => {
   const { writeJson, runScript } = await openLedger('stripe-credits');
   vi.stubGlobal('fetch', async () => Response.json({ data: [], has_more: false }));
   onTestFinished(() => void vi.unstubAllGlobals());
