@@ -40,7 +40,9 @@ export function addOutboxCommand(program: Command, context: Context, end: (code:
 
   withTargetOptions(outbox.command('redrive'), 'print one JSON object per line')
     .summary('retry stuck messages')
-    .description('Reschedule stuck messages. The next sweep sends them within about a minute.')
+    .description(
+      'Reschedule stuck messages. Use it after you have fixed why they could not be sent. The next sweep sends them within about a minute. It cannot repeat committed writes.',
+    )
     .option('--id <outbox-id>', 'retry one message: <source>#<event ID>#<n>')
     .option('--all', 'retry all stuck messages')
     .addOption(tenantOption('only messages of this tenant'))

@@ -185,7 +185,7 @@ function queuedNote(source: SignableSource, eventId: string | undefined, { isLoc
   const { name, findTenant } = source;
   const [cause, logs] =
     source.process === 'queued'
-      ? [`${name} queues every delivery, and the worker drops the duplicates.`, "the work function's log"]
+      ? [`${name} queues every delivery, and the worker drops the duplicates.`, "the worker's log"]
       : ['The worker tries again, usually because the handler failed or was already running.', "the receiver's log"];
   const log = isLocal ? "the emulator's log" : logs;
   // The command would need the tenant's ID, which may differ from its name.

@@ -9,11 +9,11 @@ import type { GithubEventType } from './event-types.ts';
  *
  * - Signature: HMAC-SHA256 of the body in `x-hub-signature-256` (`@octokit/webhooks-methods` 6.0.0). The SHA-1 header
  *   is not verified, but `forward` sends it. No timestamp is signed.
- * - Event ID: the unsigned header `x-github-delivery`, stable across manual redeliveries. A body hash would lose
+ * - Event ID: the unsigned header `x-github-delivery`, stable across manual resends. A body hash would lose
  *   events: two `workflow_dispatch` events can have equal bodies.
  * - Type: the unsigned header `x-github-event`, with and without `action`: `issues.opened`, then `issues`. `ping` and
  *   `meta` are control messages.
- * - Timeout 10 s. GitHub never retries, so events are always queued. Manual redelivery is possible for 3 days
+ * - Timeout 10 s. GitHub never retries, so events are always queued. A manual resend is possible for 3 days
  *   (unconfirmed).
  *
  * @see https://docs.github.com/en/webhooks/using-webhooks/validating-webhook-deliveries

@@ -104,7 +104,7 @@ const throughOutbox: Verify = async (deps, { scenario, key, messageId, messageKe
 };
 
 const requeued: Verify = async (deps, { key }) => {
-  await workerResult(deps, key, "Check the work function's backlog, and that it allows recursive loops.");
+  await workerResult(deps, key, "Check the worker's backlog, and that it allows recursive loops.");
   return `processed after ${REQUEUES} requeues`;
 };
 
