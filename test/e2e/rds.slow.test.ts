@@ -20,7 +20,7 @@ const APP = `
   const app = new App();
   const data = new Stack(app, 'Data');
   const database = new DatabaseInstance(data, 'Database', { engine: DatabaseInstanceEngine.POSTGRES, vpc: new Vpc(data, 'Vpc') });
-  addWebhooks(new Stack(app, 'Webhooks'), database);
+  addWebhooks(new Stack(app, 'Webhooks'), database, 'test');
 `;
 
 const ENTRY = `
