@@ -70,3 +70,26 @@ it("an ordered twin's preview warns that a newer event supersedes it, although i
   expect(await h.balances()).toEqual({ first: 10, newer: 1 });
   expect(notes).toContain('Its rule has order');
 });
+
+it('the question of a replay says that a twin is processed, once an earlier replay has applied it', async () => {
+  const h = await withTwins();
+  const question = async () =>
+    (await h.run('events replay b2 --reason skipped')).notes.match(/.*Replay ledger b2\?/)?.[0];
+  expect(await question()).not.toContain('AGAIN');
+
+  await h.run('events replay b2 --reason skipped --yes');
+  await h.workAll();
+
+  expect(await question()).toMatch(/already processed.*AGAIN/);
+});
+
+it('a repair does not count the twins of an event whose type it leaves out', async () => {
+  const h = await withTwins();
+  h.release('bad', { on: { refunded: naming('re_1') } });
+  for (const id of ['r1', 'r2']) await h.deliver(id, 'refunded', {}, 'ledger');
+  h.release('fixed', TENFOLD);
+
+  const { notes } = await h.runInProject('events repair tenfold --source ledger --release bad --yes');
+
+  expect(notes).toMatch(/Not selected: at least 3 events.*1 left out/s);
+});
