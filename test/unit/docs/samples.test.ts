@@ -9,7 +9,7 @@ const isQuery = (code: string): boolean => /^\s*(fields|filter) /.test(code);
 
 /** The test that runs a page's samples in each language. Tests of all pages cover `ts`, `sh` and log queries. */
 const RUN_BY: Readonly<Record<string, string>> = {
-  'docs/guides/api-calls.md text': 'test/unit/docs/shop-sample.slow.test.ts',
+  'docs/guides/act-once.md text': 'test/unit/docs/shop-sample.slow.test.ts',
   'docs/guides/bundling.md js': 'test/stack/bundling-options.slow.test.ts',
   'docs/guides/deploy.md json': 'test/unit/docs/deploy-workflow.test.ts',
   'docs/guides/frameworks.md js': 'test/integration/postgres/prisma/nest.test.ts',

@@ -7,7 +7,7 @@ import { blocksOf, commandWith } from '../../support/docs/pages.ts';
 import { captureWarnings } from '../../support/flows/a-handler-receiver.ts';
 import { loadSample } from './load-sample.ts';
 
-const PAGE = 'docs/guides/api-calls.md';
+const PAGE = 'docs/guides/act-once.md';
 
 /** How late the lists of invoices and shipments show a change. */
 const LAG_MS = 30_000;
