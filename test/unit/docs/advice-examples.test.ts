@@ -35,7 +35,9 @@ async function follow(h: Ledger, link: string, before: (command: string) => unkn
     for (const line of language === 'sh' ? lines : []) {
       await before(line);
       const [, command = '', wanted = ''] = /^npx oncehook (.+?)(?: \| grep -F '(.+)')?$/.exec(line) ?? [];
-      const result = await h.run(command.replace(/'.+'/, 'TEXT') + (/ show |events list/.test(line) ? '' : ' --yes'));
+      const result = await h.run(
+        command.replace(/'.+'/, 'TEXT') + (/ show |(events|dlq) list/.test(line) ? '' : ' --yes'),
+      );
       expect(result.code, `${line}\n${result.notes}`).toBe(0);
       [printed, notes] = [result.printed.filter((each) => each.includes(wanted)), result.notes];
       if (/redrive|replay/.test(line)) await h.workAll();
