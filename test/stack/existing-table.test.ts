@@ -1,4 +1,4 @@
-/** Synthesizes the sample with which "Go live" gives handlers an existing table. */
+/** Synthesizes the sample with which "Move an existing endpoint" gives handlers an existing table. */
 import { Template } from 'aws-cdk-lib/assertions';
 import type { ITableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { App, Stack } from 'aws-cdk-lib/core';
@@ -6,7 +6,9 @@ import { expect, it } from 'vitest';
 import { blocksOf } from '../support/docs/pages.ts';
 import { writeProject } from '../support/postgres/guide.ts';
 
-const sample = blocksOf('docs/guides/go-live.md').find(({ code }) => code.includes('// bin/existing-table.ts'));
+const sample = blocksOf('docs/guides/move-an-endpoint.md').find(({ code }) =>
+  code.includes('// bin/existing-table.ts'),
+);
 
 async function synthesize(context: Record<string, unknown>) {
   const { existingTable } = await import(`${writeProject({ 'sample.ts': sample?.code ?? '' })}/sample.ts`);
