@@ -1,4 +1,4 @@
-/** Follows the worked examples for `TwinMismatch` and `unused-name` with the manual's own code, commands and output. */
+/** Follows the worked examples for wrong `alsoOnce` names with the manual's own code, commands and output. */
 import { expect, it } from 'vitest';
 import type { Handler, Work } from '../../../lambda/oncehook.ts';
 import { sectionLinkedIn } from '../../support/docs/linked-advice.ts';
@@ -8,6 +8,7 @@ import { loadModule } from './load-sample.ts';
 
 const PAGE = 'docs/reference/advice.md';
 const SHARED_NAME = 'docs/operations/shared-name.md';
+const SUSPECT_NAME = 'docs/operations/suspect-name.md';
 const UNUSED_NAME = 'docs/operations/unused-name.md';
 const WITH_STEPS = 'docs/reference/recovery.md#a-twinmismatch-in-a-handler-with-steps';
 
@@ -158,21 +159,22 @@ it('the unused-name example credits the skipped payment and the pending one, eac
 
 it('the suspect-name example credits the skipped order, and skips a late twin of the applied one', async () => {
   const h = await aLedger();
-  const line = blocksOf(PAGE).find(({ language }) => language === 'js')?.code ?? '';
+  const sample = blocksOf(SUSPECT_NAME).find(({ language }) => language === 'js')?.code ?? '';
   function deploy(code: string): void {
+    const { nameOf = expect.fail() } = loadModule<(order: unknown) => string>(code);
     const paid: Handler = async (event, work) => {
-      loadModule(code, { work, order: event.body });
+      work.alsoOnce(nameOf(event.body));
       await credit(500)({ ...event, id: String(Object(event.body).number) }, work);
     };
     h.release(String(code.length), { on: { paid } });
   }
   const send = (id: string, number: number) => h.deliver(id, 'paid', { number }, 'ledger');
-  deploy("work.alsoOnce('paid:' + order.orderId);");
+  deploy("export const nameOf = (order) => 'paid:' + order.orderId;");
   await send('evt_1', 1001);
   await send('evt_2', 1002);
 
-  deploy(line);
-  await follow(h, `${PAGE}#suspect-name`, () => undefined);
+  deploy(sample);
+  await follow(h, SUSPECT_NAME, () => undefined);
   for (const number of [1001, 1002]) await send(`late_${number}`, number);
 
   expect(await h.balances()).toEqual({ 1001: 500, 1002: 500 });
