@@ -8,7 +8,7 @@ import { attempt } from '../../../lambda/testing.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
 import { createChance } from '../../support/chance.ts';
 import { TABLES } from '../../support/config.ts';
-import { blocksOf, codeOf, commandsOf, commandWith, root, sectionOf } from '../../support/docs/pages.ts';
+import { blocksOf, codeOf, commandsOf, commandWith, root, sectionOf, textOf } from '../../support/docs/pages.ts';
 import { aHistory } from '../../support/history/a-history.ts';
 import { withDryRuns } from '../../support/history/dry-runs.ts';
 import { sdkError } from '../../support/protocol.ts';
@@ -36,11 +36,15 @@ beforeAll(async () => {
       .replace('oncehook-local/testing', join(root, 'packages/local/testing.ts'));
     writeFileSync(join(folder, file), runnable);
   }
+  const repairs = codeOf(PAGE).find((code) => code.startsWith('repairs:'));
+  writeFileSync(join(folder, 'lambda/credit-invoice.ts'), textOf('examples/basic/lambda/handlers/credit-invoice.ts'));
   writeFileSync(
     join(folder, 'lambda/webhooks.ts'),
-    `import { sourcesWith } from '${join(import.meta.dirname, 'a-refund-ledger.ts')}';
-    import { removeExcess } from './remove-excess.ts';
-    export const sources = sourcesWith(removeExcess);`,
+    `import { defineSources, stripe } from 'oncehook';
+    import { creditInvoice } from './credit-invoice.ts';
+    import { subtractExcess } from './subtract-excess.ts';
+    const on = { 'invoice.paid': creditInvoice };
+    export const sources = defineSources({ stripe: { provider: stripe(), on, ${repairs} } });`,
   );
   ({ removeExcess } = await import(join(folder, 'lambda/remove-excess.ts')));
 });
@@ -275,8 +279,8 @@ it("the page's dry run prints the page's output", async () => {
     ledger.book(work, data.object.id, data.object.customer, 49, 490);
   h.clock.advance(hours(9));
   h.release('3f9a1c', defineSources({ stripe: { provider: stripe(), on: { 'invoice.paid': tenfold } } }));
-  for (const n of [1, 2]) {
-    const event = anEvent(`evt_${n}`, 'invoice.paid', { id: `in_${n}`, customer: `cus_${n}` });
+  for (const n of [1, 2, 3]) {
+    const event = anEvent(`evt_${n}`, 'invoice.paid', { id: `in_${n}`, customer: `cus_${n}`, amount_paid: 49 });
     await h.deliver(event.id, event.type, event, 'stripe');
   }
   const dryRun = withDryRuns(h, join(folder, 'lambda/webhooks.ts'), Object.keys(tables));
