@@ -18,7 +18,7 @@ const REPAIR = commandWith('docs/operations/repair.md', 'credit --source stripe 
   '-credit',
   '',
 );
-const REPLAY = commandWith('docs/operations/repair.md', 'replay --source').replace(/(?<=--type )\S+/, TYPE);
+const REPLAY = commandWith('docs/operations/replay.md', 'replay --source').replace(/(?<=--type )\S+/, TYPE);
 const BACKFILL = commandWith('docs/operations/troubleshooting.md', 'backfill').replace('charge.refunded', TYPE);
 
 const failing: Handler = () => Promise.reject(new Error('down'));

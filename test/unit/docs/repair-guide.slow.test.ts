@@ -1,4 +1,4 @@
-/** Follows "A release applied events wrongly" with the page's own code and commands. */
+/** Follows the pages on a repair, its undo and a replay, with their own code and commands. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
@@ -8,7 +8,7 @@ import { attempt } from '../../../lambda/testing.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
 import { createChance } from '../../support/chance.ts';
 import { TABLES } from '../../support/config.ts';
-import { blocksOf, codeOf, commandsOf, commandWith, root, sectionOf, textOf } from '../../support/docs/pages.ts';
+import { blocksOf, codeOf, commandsOf, commandWith, root, textOf } from '../../support/docs/pages.ts';
 import { aHistory } from '../../support/history/a-history.ts';
 import { withDryRuns } from '../../support/history/dry-runs.ts';
 import { sdkError } from '../../support/protocol.ts';
@@ -17,6 +17,8 @@ import * as ledger from './a-refund-ledger.ts';
 import { loadModule } from './load-sample.ts';
 
 const PAGE = 'docs/operations/repair.md';
+const REPLAY = 'docs/operations/replay.md';
+const UNDO = 'docs/operations/undo-a-repair.md';
 const tables = { accounts: { partitionKey: 'accountId' }, payments: { partitionKey: 'invoice' } };
 
 let folder: string;
@@ -161,7 +163,7 @@ it("the page's filtered replay corrects a subscription, and credits no invoice a
     await h.deliver(type, type, anEvent(type, type, { id: 'in_1', amount_paid: 100 }), 'stripe');
   release('fixed', 'pro');
 
-  await h.follow(commandWith(PAGE, 'events replay --source'));
+  await h.follow(commandWith(REPLAY, 'events replay --source'));
   await h.workAll();
 
   expect(await h.stage.items('accounts')).toEqual(
@@ -171,8 +173,6 @@ it("the page's filtered replay corrects a subscription, and credits no invoice a
     ]),
   );
 });
-
-const isForAWrongRepair = (line: string): boolean => sectionOf(PAGE, 'If the repair was wrong').includes(line);
 
 /** The functions and the CLI, with the page's tables. */
 async function aStack() {
@@ -239,7 +239,7 @@ it("the page's commands correct the bad release, also for an event received befo
 
   const said: string[] = [];
   const balances: unknown[] = [];
-  const lines = commandsOf(PAGE).filter((line) => !line.includes('--dry-run') && !isForAWrongRepair(line));
+  const lines = [PAGE, REPLAY].flatMap(commandsOf).filter((line) => !line.includes('--dry-run'));
   for (const line of lines) {
     said.push(await h.follow(line));
     await h.workAll();
@@ -330,7 +330,7 @@ it('the page undoes an interrupted wrong repair of 200 invoices, among concurren
       if ((await Promise.all([h.work(), h.work(), refunding]))[0] === 'nothing') h.clock.advance(60_000);
     }
   }
-  const [stop = '', , undo = '', correct = '', discard = ''] = commandsOf(PAGE).filter(isForAWrongRepair);
+  const [stop = '', , undo = '', correct = '', discard = ''] = commandsOf(UNDO);
   const listing =
     codeOf('docs/reference/recovery.md').find((code) => code.includes('--source repair:')) ?? expect.fail();
   const list = listing.replace('NAME:SOURCE', 'tenfold-credit:stripe');
