@@ -43,20 +43,19 @@ export function guideFiles(template: string): Record<string, string> {
   };
 }
 
-/** The files in which the payments guide grants credits for invoices, after its edits. */
+export const SUBSCRIPTIONS = 'docs/guides/ledger-subscriptions.md';
+
+/** The files that the guide to subscriptions adds or edits. @throws if its diff does not match the template. */
 export function invoiceFiles(template: string, read: (file: string) => string): Record<string, string> {
-  const isSql = template === 'stripe-postgres';
-  const [copyFacts = '', handlers = ''] = samplesOf('Subscriptions', 'docs/guides/payments.md');
-  const wrap = isSql ? 'db.handler' : '';
-  const rules = `'invoice.paid': ${wrap}(onInvoice), 'invoice_payment.paid': ${wrap}(onInvoicePayment),`;
-  return {
-    'lambda/invoices.ts': handlers,
-    'lambda/payment.ts': read('lambda/payment.ts').replace('interface Payment {', '$& invoiceId?: string;'),
-    'lambda/ledger.ts': read('lambda/ledger.ts')
-      .replace('addFact(payment);', `$& ${isSql ? copyFacts.replace('(work', '({ tx }') : copyFacts}`)
-      .replace('{ tx }: LedgerWork', "{ tx }: Pick<LedgerWork, 'tx'>"),
-    'lambda/webhooks.ts': read('lambda/webhooks.ts')
-      .replace("'./handlers.ts';", "$& import { onInvoice, onInvoicePayment } from './invoices.ts';")
-      .replace(' on: {', `$& ${rules}`),
-  };
+  const files: Record<string, string> = { 'lambda/invoices.ts': samplesOf('Add the handlers', SUBSCRIPTIONS)[0] ?? '' };
+  const diff = samplesOf('Edit the template', SUBSCRIPTIONS)[template === 'stripe-postgres' ? 1 : 0] ?? '';
+  for (const hunk of diff.split(/^@@ /m).slice(1)) {
+    const [file = '', ...lines] = hunk.trimEnd().split('\n');
+    const without = (sign: string): string =>
+      lines.flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1))).join('\n');
+    const text = files[file] ?? read(file);
+    if (!text.includes(without('+'))) throw new Error(`${file} of ${template} lacks:\n${without('+')}`);
+    files[file] = text.replace(without('+'), () => without('-'));
+  }
+  return files;
 }

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { root } from '../docs/pages.ts';
 import { writeProject } from '../postgres/guide.ts';
 
-/** Copies a template's code and migrations to a folder from which a test can import them. */
+/** Copies a template's code, tests and migrations to a folder from which a test can import them. */
 export function copyTemplate(name: string): string {
   const cwd = join(root, 'examples', name);
-  const files = globSync('{app,bin,drizzle,lambda}/**/*.{json,sql,ts}', { cwd });
+  const files = globSync('{app,bin,drizzle,lambda,test}/**/*.{json,sql,ts}', { cwd });
   return writeProject(Object.fromEntries(files.map((file) => [file, readFileSync(join(cwd, file), 'utf8')])));
 }
 

@@ -48,7 +48,7 @@ it.each([0, 20])("the template gives the example's figures, with %i days between
 });
 
 it("the guide's refund keeps a failure, whatever arrives after it", async () => {
-  const [, call = expect.fail()] = samplesOf(PATTERN, PAGE);
+  const [, , call = expect.fail()] = samplesOf(PATTERN, PAGE);
   const payment = { refunds: {} };
   const record = (_work: unknown, _id: string, addFact: (payment: object) => void) => addFact(payment);
   const { apply = expect.fail() } = loadModule<(refund: object) => Promise<void>>(
@@ -63,7 +63,7 @@ it("the guide's refund keeps a failure, whatever arrives after it", async () => 
 });
 
 it("the function that the guide shows is the template's", () => {
-  const [, , record = expect.fail()] = samplesOf(PATTERN, PAGE);
+  const [, record = expect.fail()] = samplesOf(PATTERN, PAGE);
 
   expect(textOf('examples/stripe-credits/lambda/ledger.ts')).toContain(record);
 });

@@ -17,6 +17,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/guides/ledger-import.md sql': 'test/integration/postgres/ledger-cutover.test.ts',
   'docs/guides/ledger-import.md text': 'test/unit/docs/ledger-files.slow.test.ts',
   'docs/guides/ledger-rollback-setup.md sql': 'test/integration/postgres/ledger-cutover.test.ts',
+  'docs/guides/ledger-subscriptions.md diff': 'test/support/payments/readme.ts',
   'docs/reference/ledger-recovery.md json': 'test/unit/docs/ledger-files.slow.test.ts',
   'docs/guides/ledger-rollback-setup.md json': 'test/unit/docs/ledger-files.slow.test.ts',
   'docs/guides/postgres.md js': 'test/support/postgres/guide.ts',

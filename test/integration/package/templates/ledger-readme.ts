@@ -39,18 +39,23 @@ export async function followCalls({ run, addFile }: Project): Promise<void> {
   ]);
 }
 
-/** Type-checks the scripts of the ledger guide, and the invoice handlers of the payments guide. */
-export async function compileSamples(template: string, { run, read, write, addFile }: Project): Promise<void> {
+/** Edits the project as the guide to subscriptions says, until the test ends. */
+export function addInvoices(template: string, { read, write, addFile }: Project): void {
   const { 'lambda/invoices.ts': handlers = '', ...edited } = invoiceFiles(template, read);
-  for (const [file, code] of Object.entries(guideFiles(template))) addFile(file, code);
   addFile('lambda/invoices.ts', handlers);
   for (const [file, code] of Object.entries(edited)) {
     const original = read(file);
     onTestFinished(() => write(file, original));
     write(file, code);
   }
+}
 
-  await expect(run('npx tsc')).resolves.not.toContain('error');
+/** Type-checks the scripts and handlers of the ledger's guides. */
+export async function compileSamples(template: string, project: Project): Promise<void> {
+  for (const [file, code] of Object.entries(guideFiles(template))) project.addFile(file, code);
+  addInvoices(template, project);
+
+  await expect(project.run('npx tsc')).resolves.not.toContain('error');
 }
 
 /** Grants credits under IDs that try to forge a line of `npm run balances`. */

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { sectionOf } from '../../../support/docs/pages.ts';
-import { samplesOf } from '../../../support/payments/readme.ts';
-import { compileSamples, followCalls, followCorrections, printForgedIds } from './ledger-readme.ts';
+import { commandsOf, sectionOf } from '../../../support/docs/pages.ts';
+import { SUBSCRIPTIONS, samplesOf } from '../../../support/payments/readme.ts';
+import { addInvoices, compileSamples, followCalls, followCorrections, printForgedIds } from './ledger-readme.ts';
 import { useTemplate } from './template.ts';
 import { DISPOSABLE, synthesizeTestStage } from './test-stage.ts';
 
@@ -64,4 +64,11 @@ describe('the README and the ledger guide, on the emulator', () => {
 
   it('credits a skipped pack and corrects its credits once', () =>
     followCorrections('stripe-credits', project, emulator.output));
+});
+
+it("takes a refund from an invoice's credits, with the commands of the guide to subscriptions", async () => {
+  addInvoices('stripe-credits', project);
+  await using _emulator = await start('--no-console');
+
+  expect(await project.run(commandsOf(SUBSCRIPTIONS).join(' && '))).toContain('sam: 400 credits');
 });
