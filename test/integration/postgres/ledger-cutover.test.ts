@@ -1,4 +1,4 @@
-/** Runs the SQL that docs/guides/ledger-import.md and docs/guides/ledger-rollback-setup.md give the other system. */
+/** Runs the SQL of docs/guides/ledger-import-setup.md and docs/guides/ledger-rollback-setup.md. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Pool } from 'pg';

@@ -2,7 +2,7 @@ import { anchorOf, anchorsOf, sectionOf, textOf } from '../docs/pages.ts';
 
 /** The main guide comes last, because it keeps the headings of some sections that it only links to. */
 const LEDGER_GUIDES = [
-  'docs/guides/ledger-import.md',
+  'docs/guides/ledger-import-setup.md',
   'docs/guides/ledger-rollback-setup.md',
   'docs/reference/ledger-recovery.md',
   'docs/guides/ledger.md',
@@ -29,7 +29,7 @@ export function addRepair(template: string, webhooks: string): string {
 /** The files that the ledger guide has the reader of this template save, by their paths. */
 export function guideFiles(template: string): Record<string, string> {
   const isSql = template === 'stripe-postgres';
-  const shared = ["Add Stripe's facts", 'Run the import', 'Correct the accounts of an import'];
+  const shared = ["Add Stripe's facts", 'Rehearse the import', 'Correct the accounts of an import'];
   const files = [
     ...shared.map((heading) => samplesOf(heading)[0]),
     ...['Connect a script', 'Export the ledger'].map((heading) => samplesOf(heading)[isSql ? 1 : 0]),

@@ -5,7 +5,7 @@ import { blocksOf, rowsOf } from '../../support/docs/pages.ts';
 import { openLedger } from '../../support/payments/open-ledger.ts';
 import { samplesOf } from '../../support/payments/readme.ts';
 
-const IMPORT = 'docs/guides/ledger-import.md';
+const IMPORT = 'docs/guides/ledger-import-setup.md';
 const RECOVERY = 'docs/reference/ledger-recovery.md';
 const filesOn = (page: string) =>
   blocksOf(page).flatMap(({ language, code }) => (language === 'json' ? JSON.parse(code) : []));
@@ -27,7 +27,7 @@ it("the scripts turn the guide's first file into the other two", async () => {
 
   const [addFacts = '', , totals] = samplesOf("Add Stripe's facts");
   const { lines } = await runScript(addFacts);
-  for (const heading of ['Run the import', 'Export the ledger']) await runScript(samplesOf(heading)[0] ?? '');
+  for (const heading of ['Rehearse the import', 'Export the ledger']) await runScript(samplesOf(heading)[0] ?? '');
 
   expect(lines).toEqual([totals]);
   expect([readJson('export.json'), readJson('rollback.json')]).toEqual([exported, rolledBack]);

@@ -114,7 +114,7 @@ describe.each(LEDGERS)('the ledger guide, in %s', (template) => {
       writeJson('credited.json', { balances: other.balances, payments: Object.fromEntries(payments) });
       stubStripe(eventsOf(...happened));
       await runScript(scriptIn("Add Stripe's facts"));
-      for (const _ of [1, 2]) await runScript(scriptIn('Run the import'));
+      for (const _ of [1, 2]) await runScript(scriptIn('Rehearse the import'));
     }
 
     async function changeSubscription(id: string, status: string): Promise<void> {

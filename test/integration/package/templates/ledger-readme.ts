@@ -16,7 +16,7 @@ const job = { id: 'job-1', hasFailed: true };`;
 export async function followCalls({ run, addFile }: Project): Promise<void> {
   const headings = ['Spend credits', 'Grant credits', 'Correct a wrong account', 'Explain a balance'];
   const calls = headings.flatMap((heading) => samplesOf(heading)).join('\n');
-  const [script = '', runImport = ''] = samplesOf('Run the import');
+  const [script = '', runImport = ''] = samplesOf('Rehearse the import');
   // Other sections have used the guide's IDs.
   const pi_0 = { ...imported, pack: { ...imported.pack, accountId: 'eve' } };
   addFile('export.json', JSON.stringify({ balances: { eve: 400 }, payments: { pi_0 } }));
