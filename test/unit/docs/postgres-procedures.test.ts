@@ -4,7 +4,7 @@ import { hours } from '../../../lambda/core/time.ts';
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
 import { schemaSql } from '../../../lambda/postgres/transaction/schema.ts';
 import { afterCommit, fromPglite, postgres } from '../../../lambda/postgres.ts';
-import { sectionOf } from '../../support/docs/pages.ts';
+import { textOf } from '../../support/docs/pages.ts';
 import { aLedger } from '../../support/history/a-bad-release.ts';
 import { startPglite } from '../../support/pglite.ts';
 import { sdkError } from '../../support/protocol.ts';
@@ -44,10 +44,7 @@ it('changing a rule to db.handler repeats no write of a failed, parked or timed-
   h.release('steps', { on: { paid } });
   await h.pay('done', 'failed', 'parked');
   await Promise.race([h.pay('hung'), hung.promise]);
-  const lists =
-    sectionOf('docs/guides/postgres.md', 'Change an existing rule to `db.handler`').match(
-      /inbox list.*(?= --stack)/g,
-    ) ?? [];
+  const lists = textOf('docs/guides/postgres-switch.md').match(/inbox list.*(?= --stack)/g) ?? [];
 
   for (const list of [...lists, ...lists]) {
     h.clock.advance(hours(1));
