@@ -1,4 +1,4 @@
-/** Runs the examples of docs/guides/custom-providers.md. OpenSSL computed the signatures, with `openssl dgst -sha256`. */
+/** Runs the examples for custom providers and presets. OpenSSL computed the signatures, with `openssl dgst -sha256`. */
 import { createHmac, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { transformSync } from 'esbuild';
@@ -11,7 +11,7 @@ import { createReceiver } from '../../support/receiver.ts';
 import { anOperatorOf } from '../cli/secret/an-operator-of.ts';
 
 const SAMPLES = [
-  ...blocksOf('docs/guides/custom-providers.md'),
+  ...['docs/guides/custom-providers.md', 'docs/guides/write-a-preset.md'].flatMap(blocksOf),
   ...['mercado-pago', 'wise', 'woocommerce-orders'].map((name) => ({ code: textOf(`docs/guides/recipes/${name}.ts`) })),
 ];
 
