@@ -19,7 +19,7 @@ type NamePayment = (work: Work, order: { shop: string; id: string; amount: numbe
 const blocksIn = (link: string) =>
   [
     ...(link.includes('#') ? sectionLinkedIn(`node_modules/oncehook/${link}`) : textOf(link))
-      .replaceAll(' --stack Webhooks', '')
+      .replaceAll(' --stack Webhooks-live', '')
       .replaceAll('stripe', 'ledger')
       .matchAll(/```(\w+)\n(.+?)\n *```/gs),
   ].map(([, language, code = '']) => ({ language, lines: code.split('\n').map((line) => line.trim()) }));

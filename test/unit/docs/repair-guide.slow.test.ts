@@ -193,7 +193,7 @@ async function aStack() {
     },
     /** Runs one of the page's commands, and returns its output. It must succeed. */
     async follow(line: string): Promise<string> {
-      const words = line.replace(/^npx oncehook | --stack Webhooks$/g, '').match(/'[^']*'|\S+/g) ?? [];
+      const words = line.replace(/^npx oncehook | --stack Webhooks-live$/g, '').match(/'[^']*'|\S+/g) ?? [];
       const operator = h.operate();
       Object.assign(operator.context.terminal, { isInteractive: true, ask: async () => 'y' });
       const code = await operator.run(...words.map((word) => word.replaceAll("'", '')));
