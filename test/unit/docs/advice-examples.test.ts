@@ -1,6 +1,6 @@
 /** Follows the worked examples for wrong `alsoOnce` names with the manual's own code, commands and output. */
 import { expect, it } from 'vitest';
-import type { Handler, Work } from '../../../lambda/oncehook.ts';
+import { type Handler, verbatim, type Work } from '../../../lambda/oncehook.ts';
 import { sectionLinkedIn } from '../../support/docs/linked-advice.ts';
 import { blocksOf, textOf } from '../../support/docs/pages.ts';
 import { aLedger, credit } from '../../support/history/a-bad-release.ts';
@@ -13,7 +13,11 @@ const UNUSED_NAME = 'docs/operations/unused-name.md';
 const WITH_STEPS = 'docs/reference/recovery.md#a-twinmismatch-in-a-handler-with-steps';
 
 type Ledger = Pick<Awaited<ReturnType<typeof aLedger>>, 'run' | 'workAll'>;
-type NamePayment = (work: Work, order: { shop: string; id: string; amount: number; createdAt: Date }) => void;
+/** Returns true if the handler continues. */
+type NamePayment = (
+  work: Work,
+  order: { shop: string; id: string; amount: number; createdAt: Date },
+) => true | undefined;
 
 /** The code blocks of a page or section. The manual's source `stripe` is `ledger` here. */
 const blocksIn = (link: string) =>
@@ -46,14 +50,21 @@ async function follow(h: Ledger, link: string, before: (command: string) => unkn
   }
 }
 
-const byOrder: NamePayment = (work, { id, amount }) => work.alsoOnce(`paid:${id}`, { amount });
+const byOrder: NamePayment = (work, { id, amount }) => {
+  work.alsoOnce(`paid:${id}`, { amount });
+  return true;
+};
+
+/** A page's sample, without the write that stands for the reader's own. */
+const sampleOn = (page: string, language: string): string =>
+  blocksOf(page)
+    .find((block) => block.language === language)
+    ?.code.replace(/work\.write.*/, '') ?? '';
 
 function loadNamePayment(): NamePayment {
-  const code = blocksOf(SHARED_NAME).find(({ language }) => language === 'ts')?.code ?? '';
-  const { nameOf = expect.fail('the sample has no nameOf') } = loadModule<(order: object) => string>(code);
-  return function renamed(work, order) {
-    work.alsoOnce(nameOf(order), { amount: order.amount });
-  };
+  const code = `${sampleOn(SHARED_NAME, 'ts').replace('= []', "= ['paid:shop-b:900']")}
+    export function renamed(work, order) { ${sampleOn(SHARED_NAME, 'js')} return true; }`;
+  return loadModule<NamePayment>(code)['renamed'] ?? expect.fail();
 }
 
 /** @param payOut The handler's step, which returns the amount to book. */
@@ -62,7 +73,7 @@ async function twoShops(payOut?: (work: Work, amount: number) => Promise<number>
   function deploy(name: NamePayment): void {
     const paid: Handler = async (event, work) => {
       const { shop, order, amount, created } = Object(event.body);
-      name(work, { shop, id: order, amount, createdAt: new Date(created) });
+      if (!name(work, { shop, id: order, amount, createdAt: new Date(created) })) return;
       await credit((await payOut?.(work, amount)) ?? amount)({ ...event, id: shop }, work);
     };
     h.release(name.name, { on: { paid } });
@@ -92,6 +103,7 @@ it('the TwinMismatch example credits each payment once, also for late twins and 
   for (const [n, [shop, order, amount]] of payments.entries()) await h.send(`late_${n}`, shop, order, amount);
   for (const [n, shop] of ['shop-a', 'shop-b', 'shop-b'].entries())
     await h.send(`new_${n}`, shop, '2000', 1, '2099-01-02');
+  await h.send('booked_by_hand', 'shop-b', '900', 300);
 
   expect([await h.balances(), h.parked()]).toEqual([{ 'shop-a': 7401, 'shop-b': 9501 }, []]);
 });
@@ -159,23 +171,21 @@ it('the unused-name example credits the skipped payment and the pending one, eac
 
 it('the suspect-name example credits the skipped order, and skips a late twin of the applied one', async () => {
   const h = await aLedger();
-  const sample = blocksOf(SUSPECT_NAME).find(({ language }) => language === 'js')?.code ?? '';
   function deploy(code: string): void {
-    const { nameOf = expect.fail() } = loadModule<(order: unknown) => string>(code);
-    const paid: Handler = async (event, work) => {
-      work.alsoOnce(nameOf(event.body));
-      await credit(500)({ ...event, id: String(Object(event.body).number) }, work);
-    };
+    const { paid = expect.fail() } = loadModule<Handler>(
+      `export async function paid({ body: order }, work) { ${code} await credit(500)({ id: String(order.number) }, work); }`,
+      { credit, verbatim },
+    );
     h.release(String(code.length), { on: { paid } });
   }
-  const send = (id: string, number: number) => h.deliver(id, 'paid', { number }, 'ledger');
-  deploy("export const nameOf = (order) => 'paid:' + order.orderId;");
+  const send = (id: string, number: number) => h.deliver(id, 'paid', { number, amount: 500 }, 'ledger');
+  deploy("work.alsoOnce('paid:' + order.orderId, { amount: order.amount });");
   await send('evt_1', 1001);
   await send('evt_2', 1002);
 
-  deploy(sample);
+  deploy(sampleOn(SUSPECT_NAME, 'js'));
   await follow(h, SUSPECT_NAME, () => undefined);
-  for (const number of [1001, 1002]) await send(`late_${number}`, number);
+  for (const number of [1001, 1002, 1003]) await send(`late_${number}`, number);
 
   expect(await h.balances()).toEqual({ 1001: 500, 1002: 500 });
 });

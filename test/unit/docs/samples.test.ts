@@ -39,6 +39,7 @@ const RUN_BY: Readonly<Record<string, string>> = {
   'docs/operations/failed-events.md text': 'test/unit/docs/failed-events-output.test.ts',
   'docs/operations/reconcile.md text': 'test/unit/cli/reconcile/guide.test.ts',
   'docs/operations/repair.md text': 'test/unit/docs/repair-guide.slow.test.ts',
+  'docs/operations/shared-name.md js': 'test/unit/docs/advice-examples.test.ts',
   'docs/operations/shared-name.md json': 'test/unit/docs/advice-examples.test.ts',
   'docs/operations/suspect-name.md js': 'test/unit/docs/advice-examples.test.ts',
   'docs/operations/suspect-name.md json': 'test/unit/docs/advice-examples.test.ts',
