@@ -189,3 +189,12 @@ it('the suspect-name example credits the skipped order, and skips a late twin of
 
   expect(await h.balances()).toEqual({ 1001: 500, 1002: 500 });
 });
+
+it('the printed advice for suspect-name leads to its procedure', async () => {
+  const h = await twoShops();
+  await h.deliver('evt_1', 'paid', { shop: 'shop-a', amount: 4900 }, 'ledger');
+
+  const { printed } = await h.run('inbox show ledger evt_1');
+
+  expect(sectionLinkedIn(printed.join('\n'))).toContain('operations/suspect-name.md');
+});
