@@ -16,7 +16,7 @@ type Ledger = Pick<Awaited<ReturnType<typeof aLedger>>, 'run' | 'workAll'>;
 /** Returns true if the handler continues. */
 type NamePayment = (
   work: Work,
-  order: { shop: string; id: string; amount: number; createdAt: Date },
+  body: { shop: string; order: string; amount: number; created: number },
 ) => true | undefined;
 
 /** The code blocks of a page or section. The manual's source `stripe` is `ledger` here. */
@@ -50,8 +50,8 @@ async function follow(h: Ledger, link: string, before: (command: string) => unkn
   }
 }
 
-const byOrder: NamePayment = (work, { id, amount }) => {
-  work.alsoOnce(`paid:${id}`, { amount });
+const byOrder: NamePayment = (work, { order, amount }) => {
+  work.alsoOnce(`paid:${order}`, { amount });
   return true;
 };
 
@@ -63,7 +63,7 @@ const sampleOn = (page: string, language: string): string =>
 
 function loadNamePayment(): NamePayment {
   const code = `${sampleOn(SHARED_NAME, 'ts').replace('= []', "= ['paid:shop-b:900']")}
-    export function renamed(work, order) { ${sampleOn(SHARED_NAME, 'js')} return true; }`;
+    export function renamed(work, body) { ${sampleOn(SHARED_NAME, 'js')} return true; }`;
   return loadModule<NamePayment>(code)['renamed'] ?? expect.fail();
 }
 
@@ -73,7 +73,7 @@ async function twoShops(payOut?: (work: Work, amount: number) => Promise<number>
   function deploy(name: NamePayment): void {
     const paid: Handler = async (event, work) => {
       const { shop, order, amount, created } = Object(event.body);
-      if (!name(work, { shop, id: order, amount, createdAt: new Date(created) })) return;
+      if (!name(work, { shop, order, amount, created: Date.parse(created) / 1000 })) return;
       await credit((await payOut?.(work, amount)) ?? amount)({ ...event, id: shop }, work);
     };
     h.release(name.name, { on: { paid } });
