@@ -50,12 +50,12 @@ export function addInvoices(template: string, { read, write, addFile }: Project)
   }
 }
 
-/** Type-checks the scripts and handlers of the ledger's guides. */
+/** Type-checks the scripts and handlers of the ledger's guides, and lints the handlers. */
 export async function compileSamples(template: string, project: Project): Promise<void> {
   for (const [file, code] of Object.entries(guideFiles(template))) project.addFile(file, code);
   addInvoices(template, project);
 
-  await expect(project.run('npx tsc')).resolves.not.toContain('error');
+  await expect(project.run('npx tsc && npm run lint')).resolves.not.toContain('error TS');
 }
 
 /** Grants credits under IDs that try to forge a line of `npm run balances`. */
