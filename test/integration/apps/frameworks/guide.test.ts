@@ -226,6 +226,19 @@ it('the Octokit sample credits two events for one sponsorship once', async () =>
   expect([await stored(), receiver.parked]).toEqual([[[100], [100]], []]);
 });
 
+it.each(SAMPLES.filter(({ source }) => source === 'shop'))(
+  'the $name sample records no payment for a missing account',
+  async (sample) => {
+    const { receiver, send } = await start(sample);
+    await sql('delete from accounts');
+
+    await send();
+    await receiver.drain();
+
+    expect([await stored(), receiver.parked.length]).toEqual([[[], []], 1]);
+  },
+);
+
 it('the billing sample credits twins once, and parks a second currency and an invoice without an ID', async () => {
   const { receiver } = await start(served('express'));
 
