@@ -2,9 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { stripTypeScriptTypes } from 'node:module';
 import { compileFunction } from 'node:vm';
-import { expect, it } from 'vitest';
+import pg from 'pg';
+import { expect, it, onTestFinished } from 'vitest';
 import { defineSources, standardWebhooks } from '../../../lambda/oncehook.ts';
 import * as entry from '../../../lambda/postgres.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { createGate, resetDatabase, runSql, withFixture } from '../../support/postgres/fixture.ts';
 import { sampleWith, writeProject } from '../../support/postgres/guide.ts';
@@ -114,4 +116,25 @@ it("the guide's erasure statement removes the messages and results of only one e
     { key: 'outbox:#stripe#evt_1PqZ2#1' },
     { key: 'stripe#evt_1PqZ2' },
   ]);
+});
+
+it('the converted handler skips an earlier payment, and credits concurrent and late twins once', async () => {
+  await resetDatabase(servers());
+  const pool = new pg.Pool({ connectionString: urlOf(servers().port), options: '-c search_path=converted' });
+  onTestFinished(() => pool.end());
+  const db = entry.postgres(() => entry.fromPg(pool));
+  const code = stripTypeScriptTypes(sampleWith('creditPayment')).replace('export const creditPayment =', 'return');
+  const on = { paid: compileFunction(code, ['db'])(db) };
+  const sources = defineSources({ shop: { provider: standardWebhooks(), on } }, { strictLevel: 2 });
+  await pool.query(`create schema converted; create table payments (id text primary key); insert into payments values ('earlier');
+    create table accounts as select 'ann' as id, 0 as balance`);
+  await using receiver = await testReceiver({ sources, postgres: { db, database: entry.fromPg(pool) } });
+  const pay = (payment: string, n: number) =>
+    receiver.send('shop', { type: 'paid', payment, account: 'ann', amount: 49 }, { id: `evt_${n}` });
+
+  await Promise.all(['earlier', 'new', 'new'].map(pay));
+  await pay('new', 3);
+  await receiver.drain();
+
+  expect([(await pool.query('select balance from accounts')).rows, receiver.parked]).toEqual([[{ balance: 49 }], []]);
 });

@@ -38,6 +38,10 @@ async function aShop(ageDays = 0) {
   const on = {
     paid,
     mailed: db.handler(async (_event, work) => work.emit('receipt', {})),
+    named: db.handler(async (_event, work) => {
+      work.alsoOnce('payment', { amount: 1 });
+      await work.tx.query('insert into credited default values');
+    }),
     ordered: { handle: paid, order: { resource: () => 'plan', sequence: ({ id }: { id: string }) => Number(id) } },
     wrapped: forward(wrapped.url, { secret: 'app', exactlyOnce: true }),
     plain: forward(plain.url, { secret: 'app' }),
@@ -104,6 +108,23 @@ it('lists a lost replay, and a lost event until a replay has applied it', async 
   await sql(`update ${RECORDS} set generation = generation - 1 where key = 'shop#replayed'`);
 
   expect((await m.list()).lost).toEqual(['replay shop replayed', 'superseded shop 1', 'unfinished shop parked']);
+});
+
+it.each([
+  ['twin', 'replay'],
+  ['replay', 'twin'],
+])('a lost payment is credited once by its %s and then its %s', async (...order) => {
+  const m = await aShop();
+  await sql('drop table if exists credited; create table credited (id serial)');
+  await m.send('lost', 'named');
+  await sql(`delete from credited; delete from ${RECORDS}`);
+
+  for (const each of order)
+    await (each === 'twin'
+      ? m.send('twin', 'named')
+      : m.follow('events replay shop lost --reason restore').then(m.settle));
+
+  expect(await sql('select id from credited')).toHaveLength(1);
 });
 
 it('accepts the records that another inbox wrote', async () => {

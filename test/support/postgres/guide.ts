@@ -6,7 +6,12 @@ import { root, sectionOf, textOf } from '../docs/pages.ts';
 
 /** The first code block of the PostgreSQL guides, or of the page on erasing, that contains `text`. */
 export function sampleWith(text: string): string {
-  const guides = ['docs/guides/postgres.md', 'docs/guides/postgres-production.md', 'docs/operations/data.md']
+  const guides = [
+    'docs/guides/postgres.md',
+    'docs/guides/postgres-production.md',
+    'docs/guides/postgres-switch.md',
+    'docs/operations/data.md',
+  ]
     .map(textOf)
     .join('');
   const blocks = [...guides.matchAll(/```\w+\n(.+?)```/gs)];
