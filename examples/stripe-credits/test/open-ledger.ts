@@ -23,7 +23,8 @@ export async function openLedger() {
   const client = new DynamoDBClient();
   // These tables are never stale, so only AWS would show an eventually consistent read.
   client.middlewareStack.add((next, { commandName }) => (request) => {
-    if (/Get|Query|Scan/.test(`${commandName}`)) assert.ok(Object(request.input).ConsistentRead, 'Set ConsistentRead.');
+    const isConsistent = 'ConsistentRead' in request.input && request.input.ConsistentRead;
+    if (/Get|Query|Scan/.test(`${commandName}`)) assert.ok(isConsistent, 'Set ConsistentRead.');
     return next(request);
   });
   const ledger: Ledger = { client, accounts, payments, entries };
