@@ -1,6 +1,6 @@
 /** Migrates and connects `stripe-postgres` beside a Drizzle application, on a server that accepts only TLS. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { migrate } from 'drizzle-orm/node-postgres/migrator';
 import { Client } from 'pg';
@@ -195,4 +195,23 @@ it.each([
 
   // The client only parses the settings.
   expect(new Client(connectionSettings(`postgres://app@${address}`)).ssl).toBe(usesTls);
+});
+
+it('the ledger command continues after the server has closed an idle connection', () => {
+  const cwd = aProject();
+  mkdirSync(`${cwd}/.oncehook`, { recursive: true });
+  writeFileSync(`${cwd}/.oncehook/secrets.json`, JSON.stringify({ databaseUrl: urlWith() }));
+  const script = `import { connect } from './bin/cli/database.ts';
+    const pool = (await connect()).ledger.$client;
+    const [idle, busy] = [await pool.connect(), await pool.connect()];
+    const removed = new Promise((resolve) => pool.once('remove', resolve));
+    idle.release();
+    await busy.query('select pg_terminate_backend($1)', [idle.processID]);
+    await removed;
+    busy.release();
+    console.log((await pool.query('select 1')).rowCount);`;
+
+  const result = spawnSync(process.execPath, ['--input-type=module', '-e', script], { cwd, env: {}, encoding: 'utf8' });
+
+  expect([result.status, result.stdout], result.stderr).toEqual([0, '1\n']);
 });
