@@ -61,7 +61,7 @@ describe('doctor, after a wrong secret was corrected,', () => {
     const command = commandIn(lines[0]);
 
     expect([code, command.join(' ')]).toEqual([0, expected]);
-    expect(lines).toEqual([expect.stringMatching(/^warn .*2 deliveries .*even after you recover.*credited manually/)]);
+    expect(lines).toEqual([expect.stringMatching(/^warn .*2 deliveries .*even after you recover.*manually, reverse/)]);
 
     scene.clock.advance(hours(0.5));
     const http = { get: createGet(seconds(10)), post: createPost(seconds(10)) };
