@@ -1,0 +1,32 @@
+/** Runs the consumers of "Call other APIs" against APIs that hide a failure or forget an idempotency key. */
+import { expect, it } from 'vitest';
+import { type Handler, hours, type MessageHandler, onceConsumer } from '../../../lambda/oncehook.ts';
+import { captureWarnings, EVENT, receiverOf } from '../../support/flows/a-handler-receiver.ts';
+import { loadSample } from './load-sample.ts';
+
+/** Emits one message for the sample `name`, in a topic with a rate limit, and waits for its first attempt. */
+async function emitTo(name: string, globals: object) {
+  captureWarnings();
+  const sample =
+    loadSample<MessageHandler | { handle: MessageHandler }>(`export const ${name}`, globals)[name] ?? expect.fail();
+  const topic = { ...(typeof sample === 'function' ? { handle: sample } : sample), rateLimit: { perSecond: 0.9 } };
+  const emit: Handler = async (_event, work) => work.emit('topic', { account: 'ann', paymentId: 'p1' });
+  const consumer = onceConsumer({ topic }, { retryFor: hours(20), strictLevel: 2 });
+  const receiver = await receiverOf(emit, {}, { consumer, tables: { accounts: { partitionKey: 'accountId' } } });
+  receiver.seed('accounts', { accountId: 'ann', email: 'ann@example.com', isMember: true });
+  await receiver.send('shop', EVENT);
+  await receiver.advance(0);
+  return receiver;
+}
+
+it.each([
+  ['GraphQL', { errors: [{ message: 'Throttled' }] }],
+  ['Slack', { ok: false, error: 'ratelimited' }],
+])('syncRole retries a %s error that has status 200 until the call succeeds', async (_api, error) => {
+  const responses = [error, error, { ok: true }];
+  const receiver = await emitTo('syncRole', { fetch: async () => Response.json(responses.shift()) });
+
+  await receiver.drain();
+
+  expect([responses, receiver.parked]).toEqual([[], []]);
+});
