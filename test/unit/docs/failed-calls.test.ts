@@ -30,3 +30,30 @@ it.each([
 
   expect([responses, receiver.parked]).toEqual([[], []]);
 });
+
+it.each([
+  ['sendReceipt', 2],
+  ['issueInvoice', 1],
+])('if a response is lost and the API then forgets its keys, %s leaves %i objects', async (name, count) => {
+  const created: string[] = [];
+  const keys = new Set<string>();
+  let requests = 0;
+  async function create(key: string): Promise<string> {
+    if (!keys.has(key)) created.push(key);
+    keys.add(key);
+    if (++requests === 1) throw new Error('504');
+    return key;
+  }
+  const receiver = await emitTo(name, {
+    fetch: async (_url: string, { headers }: RequestInit) =>
+      new Response(await create(new Headers(headers).get('idempotency-key') ?? expect.fail())),
+    createInvoice: create,
+    findInvoice: async (reference: string) => created.find((each) => each === reference),
+  });
+  expect(created).toHaveLength(1);
+
+  keys.clear();
+  await receiver.drain();
+
+  expect([created.length, receiver.parked]).toEqual([count, []]);
+});
