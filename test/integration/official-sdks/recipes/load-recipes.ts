@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import type { AnyPreset } from '../../../../lambda/oncehook.ts';
-import * as oncehook from '../../../../lambda/oncehook.ts';
+import { runSample } from '../../../support/docs/run-sample.ts';
 
 const root = resolve(import.meta.dirname, '../../../..');
 const folder = resolve(import.meta.dirname, '../node_modules/.cache/recipes');
@@ -29,10 +29,5 @@ export function compileRecipes(): void {
 /** Runs the block that exports `name`, as printed. `imports` takes precedence over installed packages. */
 export function loadRecipe(name: string, imports: Readonly<Record<string, object>> = {}): AnyPreset {
   const block = blocks.find((code) => code.includes(`export const ${name} `));
-  const { code } = createRequire(join(root, 'package.json'))('esbuild').transformSync(block, {
-    loader: 'ts',
-    format: 'cjs',
-  });
-  const load = (id: string): unknown => (id === 'oncehook' ? oncehook : (imports[id] ?? require(id)));
-  return new Function('module', 'require', `${code}\nreturn module.exports;`)({}, load)[name];
+  return runSample(block ?? '', {}, (id) => (id === 'oncehook' ? undefined : (imports[id] ?? require(id))))[name];
 }

@@ -3,13 +3,13 @@
  * one must work.
  */
 import { AsyncResource } from 'node:async_hooks';
-import { compileFunction } from 'node:vm';
 import { Pool } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import { defineSources, forward, stripe } from '../../../../lambda/oncehook.ts';
 import { afterCommit, outsideTransaction } from '../../../../lambda/postgres.ts';
 import { testReceiver } from '../../../../packages/local/testing.ts';
 import { textOf } from '../../../support/docs/pages.ts';
+import { runSample } from '../../../support/docs/run-sample.ts';
 import { anApplication } from '../../../support/postgres/ambient/application.ts';
 import { PG } from '../../../support/postgres/ambient/clients.ts';
 import { useServers } from '../../../support/postgres/conformance.ts';
@@ -36,10 +36,7 @@ async function start(sample: string) {
     ...app,
     load(services: object = {}): Handle {
       const names = { pool: app.client, afterCommit, outsideTransaction, logger: { error() {} }, ...services };
-      return compileFunction(
-        `${sample}; return typeof rule === 'object' ? rule : handle`,
-        Object.keys(names),
-      )(...Object.values(names));
+      return runSample(`${sample}; export default typeof rule === 'object' ? rule : handle`, names).default;
     },
     /** Delivers an event until it is applied, at most three times. */
     async retry(handle: Handle, id = 'evt_1'): Promise<void> {

@@ -5,11 +5,11 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compileFunction } from 'node:vm';
 import { Pool } from 'pg';
 import { beforeAll, expect, it } from 'vitest';
 import { bundleFunctions } from '../../../../lib/bundling/bundle.ts';
 import { blocksOf, root, textOf } from '../../../support/docs/pages.ts';
+import { runSample } from '../../../support/docs/run-sample.ts';
 import { useServers } from '../../../support/postgres/conformance.ts';
 import { deliverTo, PROVIDER } from '../../../support/postgres/deployed-function.ts';
 import { resetDatabase, runSql } from '../../../support/postgres/fixture.ts';
@@ -130,7 +130,7 @@ beforeAll(() => {
     export const sources = defineSources({ ${sources.map((name, n) => `'${name}': source${n}`)} });`,
   );
   const externalModules = [KNEX_BUNDLING, SEQUELIZE_BUNDLING].flatMap(
-    (props) => compileFunction(`return { ${props} }`)().bundling.externalModules,
+    (props) => runSample(`export default { ${props} }`).default.bundling.externalModules,
   );
   buildRuntime();
   const { bundles } = bundleFunctions({
