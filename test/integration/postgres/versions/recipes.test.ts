@@ -1,8 +1,8 @@
 /** Runs the manual's recipes for Knex and Sequelize, which give each library an ambient pool. */
-import { compileFunction } from 'node:vm';
 import pg, { Pool } from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ambient, fromPg, type PostgresWithRoutes, postgres } from '../../../../lambda/postgres.ts';
+import { runSample } from '../../../support/docs/run-sample.ts';
 import { caught } from '../../../support/postgres/ambient/application.ts';
 import { aForwardedRequest, SECRET, summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
 import { useServers } from '../../../support/postgres/conformance.ts';
@@ -17,8 +17,8 @@ type Untyped = ReturnType<typeof others>;
 /** Runs a recipe, and returns its library's client and a function that forwards an event to a route. */
 async function follow(recipe: string, client: string, given: object) {
   const names = { ambient, fromPg, postgres, Pool, connectionString: urlOf(servers().port), ...given };
-  const run = compileFunction(`return (async () => { ${recipe}; return [db, pool, ${client}] })()`, Object.keys(names));
-  const [db, pool, library]: [PostgresWithRoutes<unknown>, Pool, Untyped] = await run(...Object.values(names));
+  const { run } = runSample(`export async function run() { ${recipe}; return [db, pool, ${client}] }`, names);
+  const [db, pool, library]: [PostgresWithRoutes<unknown>, Pool, Untyped] = await run();
   // `pool.end()` waits for every connection, so a recipe that leaks one fails here.
   onTestFinished(() => pool.end());
   async function deliver(body: () => Promise<unknown>, status = 200): Promise<string> {
