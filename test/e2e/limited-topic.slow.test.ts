@@ -28,9 +28,14 @@ const PROJECT = {
     const emit = async ({ body }, work) => body.data.topics.forEach((topic) => work.emit(topic, {}));
     export const sources = defineSources({ shop: { provider: standardWebhooks(), on: { '*': emit } } });
     const handle = async () => {};
+    let calls = 0;
+    const pay = (_message, work) => work.step('pay', async (_key) => {
+      if (++calls === 1) throw new Error('504');
+    });
     export const consumer = onceConsumer({
       mail: { rateLimit: { perSecond: 1 / 3 }, serialize: () => 'a', handle },
       crm: { rateLimit: { perSecond: 1 / 3600 }, handle },
+      pay: { rateLimit: { perSecond: 1 / 10 }, handle: pay },
       free: handle,
     });`,
 };
@@ -96,4 +101,15 @@ it('keeps a backlog waiting while another topic runs, and lets the operator find
   ] as const)
     expect(await run(line)).toContain(said);
   expect([outcomesOf('crm'), operator.denied]).toEqual([['processed'], []]);
+});
+
+it("runs a call's first retry ahead of the backlog", async () => {
+  const isRetried = () => aws.logs.entries.some(({ fields }) => fields?.['topic'] === 'pay' && fields['attempt'] === 2);
+
+  await emit('payouts', ...Array(10).fill('pay'));
+
+  await expect.poll(isRetried, POLLING).toBe(true);
+  const [first, ...later] = outcomesOf('pay');
+  expect([first, new Set(later)]).toEqual(['failed', new Set(['processed'])]);
+  expect(later.length).toBeLessThan(10);
 });
