@@ -7,6 +7,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { seededRandom } from '../../../support/simulated-time.ts';
 import type { Row } from '../budget.ts';
 import { type Checkout, hasRateLimit } from './checkout.ts';
+import { longOutageBacklog, lostResponses } from './idempotency-keys.ts';
 import { type Delivery, SECRET, type Simulation, simulate } from './simulate.ts';
 import { messageRequests, topicBacklog, topicLimit } from './topics.ts';
 
@@ -255,6 +256,8 @@ export const SCENARIOS: Readonly<Record<string, Measure>> = {
   'message-outage': messageOutage,
   'topic-limit': topicLimit,
   'topic-backlog': topicBacklog,
+  'lost-responses': lostResponses,
+  'outage-backlog': longOutageBacklog,
   'retry-later': retryLater,
   'hanging-route': hangingRoute,
 };

@@ -67,11 +67,15 @@ export interface Scenario {
   readonly hasEffects?: boolean;
   /** If set, DynamoDB is the model of conflicts, in which a transaction holds its items for this long. */
   readonly holdMs?: number;
+  /** Whether an event may end in the dead-letter queue. */
+  readonly mayPark?: boolean;
 }
 
 export interface Simulation {
   /** When each event was processed, counted from the start. */
   readonly processedAtMs: ReadonlyMap<string, number>;
+  /** The IDs of the parked events. */
+  readonly parked: ReadonlySet<string>;
   readonly responses: readonly { readonly status: number; readonly tookMs: number }[];
   /** The tables at the end. */
   readonly store: Store;
@@ -84,7 +88,7 @@ export interface Simulation {
   readonly peakReturns: number;
 }
 
-/** @throws If an event is parked, lost or processed twice. */
+/** @throws If an event is lost, processed twice, or parked without `mayPark`. */
 export async function simulate(checkout: Checkout, seed: number, scenario: Scenario): Promise<Simulation> {
   const { deliveries, workers = WORKERS, warmInstances = 5, pausedUntilMs, maxLateMs = 0, overheadMs = 10 } = scenario;
   const { consumer, holdMs } = scenario;
@@ -101,6 +105,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   const returnsBySecond = new Map<number, number>();
   const hiddenUntilMs = new Map<string, number>();
   const processedAtMs = new Map<string, number>();
+  const parked = new Set<string>();
   const problems: string[] = [];
   const responses: Simulation['responses'][number][] = [];
   let [dynamodbRequests, transactions, sqsRequests, tokens, accepted] = [0, 0, 0, 0, 0];
@@ -109,6 +114,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   function serveSqs(input: SendMessageRequest & SendMessageBatchRequest & ChangeMessageVisibilityRequest): object {
     const { QueueUrl, ReceiptHandle, VisibilityTimeout = 0, Entries } = input;
     sqsRequests += 1;
+    if (scenario.mayPark === true && QueueUrl === SETTINGS.eventsDlqUrl) return { Successful: Entries };
     if (QueueUrl !== url) problems.push(`a message was sent to ${QueueUrl}`);
     else if (ReceiptHandle !== undefined) hiddenUntilMs.set(ReceiptHandle, clock.now() + VisibilityTimeout * 1000);
     else for (const entry of Entries ?? [input]) queue.send(entry);
@@ -124,6 +130,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   }
 
   function record(id: string, { kind }: EventOutcome): void {
+    if (kind === 'parked') parked.add(id);
     if (kind !== 'processed') return;
     if (processedAtMs.has(id)) problems.push(`${id} was processed twice`);
     processedAtMs.set(id, clock.now() - T0);
@@ -227,12 +234,12 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   }
 
   await clock.run(Promise.all([deliverAll(), poll()]));
-  const lost = deliveries.find(({ id }) => !processedAtMs.has(id));
+  const lost = deliveries.find(({ id }) => !processedAtMs.has(id) && !parked.has(id));
   const [problem = lost && `${lost.id} was not processed`] = problems;
   if (problem !== undefined) throw new Error(problem);
   const peakReturns = Math.max(0, ...returnsBySecond.values());
   const requests = { dynamodbRequests, transactions, sqsRequests };
-  return { processedAtMs, responses, store, ...requests, peakInFlight: queue.peakInFlight(), peakReturns };
+  return { processedAtMs, parked, responses, store, ...requests, peakInFlight: queue.peakInFlight(), peakReturns };
 }
 
 const toOutboxMessage = ({ id, topic = 'receipt.requested' }: Delivery, now: EpochMs): Message['request'] => ({

@@ -42,7 +42,7 @@ function createApi(): { readonly call: (clock: Clock) => Promise<boolean>; reado
 }
 
 /** Whether the checkout accepts a topic with these options. */
-function accepts(checkout: Checkout, options: object): boolean {
+export function accepts(checkout: Checkout, options: object): boolean {
   try {
     checkout.onceConsumer({ crm: { ...options, handle: nothing } } as never);
     return true;
@@ -72,7 +72,7 @@ function consume(
   return simulate(checkout, seed, { deliveries, sources, consumer, warmInstances: 50 });
 }
 
-const messagesOf = (topic: string, count: number, everyMs: number): readonly Delivery[] =>
+export const messagesOf = (topic: string, count: number, everyMs: number): readonly Delivery[] =>
   Array.from({ length: count }, (_, n) => ({ id: `shop#${topic}_${n}#1`, topic, atMs: n * everyMs }));
 
 type BurstResult = Readonly<Record<'refusals' | 'done' | 'otherWait' | 'requests', string>>;
