@@ -68,6 +68,7 @@ export async function anOperatorOfADeployment({
     sourcesWithTenants: [],
     createdAt: undefined,
     sources: async () => undefined,
+    readSources: async () => undefined,
     hasDeliveries,
     hasConsumer: async () => true,
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),

@@ -80,6 +80,7 @@ export async function aHistory(options: Options = {}) {
       );
     },
     sources: async () => sources,
+    readSources: async () => sources,
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
     sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),
     history: async () => history && createOperatorHistory({ client, table: history.table, isLocal: false }, objects),

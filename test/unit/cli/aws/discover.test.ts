@@ -68,3 +68,17 @@ it('reads the sources that have tenants from their own output and snapshots', as
   expect(deployment.sourcesWithTenants).toEqual(['shop']);
   expect([...((await deployment.sources())?.keys() ?? [])]).toEqual(['stripe-eu', 'shop']);
 });
+
+it('readSources sees a deployment that followed the first read', async () => {
+  const deploy = (parkBefore: string): void => {
+    const sources = defineSources({ shop: { provider: stripe(), on: { '*': async () => {} }, parkBefore } });
+    stack = { outputs: OUTPUTS, metadata: { OncehookSources: [...sources.values()].map(encodeSource) } };
+  };
+  deploy('2099-01-01T00:00:00Z');
+  const deployment = await openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
+  await deployment.readSources();
+
+  deploy(CREATED);
+
+  expect((await deployment.readSources())?.get('shop')?.parkBefore).toBe(Date.parse(CREATED));
+});
