@@ -26,7 +26,7 @@ export function groupByError<Row extends EventRow>(events: readonly Row[]): read
   const groups = new Map<string, ErrorGroup<Row>>();
   for (const event of events) {
     const { lastError: error, parkReason } = event;
-    const reason = parkReason === null ? undefined : explainParkReason(parkReason).text;
+    const reason = parkReason === null ? undefined : explainParkReason(parkReason, error).text;
     const title = error === null ? (reason ?? 'No error recorded') : shownError(error);
     const pattern = error === null ? title : `${error.name}: ${mask(shownMessage(error))}`;
     const id = JSON.stringify([pattern, error?.location, reason]);

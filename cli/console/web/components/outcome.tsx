@@ -27,7 +27,7 @@ export function Obstacle({ event }: Props): VNode | null {
   return (
     <Card title={title} actions={next}>
       <div class="card-text">
-        {parkReason !== null && <p>{explainParkReason(parkReason).text}</p>}
+        {parkReason !== null && <p>{explainParkReason(parkReason, lastError).text}</p>}
         {lastError !== null && <ErrorDetails {...lastError} />}
         <MismatchAdvice status={status} error={lastError} />
       </div>
