@@ -80,7 +80,7 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     it.each([
       ["PayPal's event ID", paypal(), PAYPAL_EVENT_ID, "webhook's ID"],
       ["PayPal's client secret", paypal(), 'Eabcdefg'.repeat(10), "webhook's ID"],
-      ["PayPal's key for reconcile", paypal(), 'client-id:client-secret', "webhook's ID"],
+      ["PayPal's key for reconcile", paypal(), `${'Aabcdefg'.repeat(10)}:${'Eabc-ef_'.repeat(10)}`, "webhook's ID"],
       ["an SNS topic's name", awsSns(), 'order-events-of-the-production-shop', 'ARN of the topic'],
       ["Plaid's secret without its client ID", plaid(), 'abcdef'.repeat(5), 'CLIENT_ID:SECRET'],
       ["Discord's client secret", discord(), 'abcdefgh'.repeat(4), 'public key'],
@@ -102,9 +102,31 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     ])('stores %s for PayPal with the flags %j', async (secret, flags) => {
       deploy(paypal());
 
-      const { code } = await run(['secret', verb, 'github', ...flags], secret);
+      const { code, output } = await run(['secret', verb, 'github', ...flags], secret);
 
       expect([code, stored('github')]).toEqual([0, secret]);
+      expect(output).not.toMatch(/^warning:/m);
+    });
+
+    it.each(['test-webhook-id-123456', 'WEBHOOK_ID', 'WH-TEST-123456'])(
+      'stores the placeholder %s for PayPal, with a warning',
+      async (secret) => {
+        deploy(paypal());
+
+        const { code, output } = await run(['secret', verb, 'github'], secret);
+
+        expect([code, stored('github')]).toEqual([0, secret]);
+        expect(output).toMatch(/^warning: .*webhook's ID/m);
+        expect(output).not.toContain(secret);
+      },
+    );
+
+    it("removes the pasted quotes from PayPal's webhook ID", async () => {
+      deploy(paypal());
+
+      await run(['secret', verb, 'github'], '"1AB23456CD789012E" ');
+
+      expect(stored('github')).toBe('1AB23456CD789012E');
     });
   });
 
