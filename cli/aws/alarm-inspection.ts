@@ -47,14 +47,11 @@ export const createAlarmInspection = (target: Extract<DeploymentTarget, { kind: 
       );
       return Number(Attributes?.['SubscriptionsConfirmed'] ?? 0);
     } catch (error) {
-      const cause = explainError(
-        { service: 'sns', action: 'GetTopicAttributes', resource: 'that topic', isLocal: false },
-        error,
-      );
       // The usual advice would not help with a topic that the user has added.
-      const message = cause.message.replace(
-        /Attach .*/,
-        'SelfTestPolicyArn grants it, but only for the topic of alarmEmail.',
+      const howToGrant = 'SelfTestPolicyArn grants it, but only for the topic of alarmEmail.';
+      const { message } = explainError(
+        { service: 'sns', action: 'GetTopicAttributes', resource: 'that topic', isLocal: false, howToGrant },
+        error,
       );
       throw new UserError(`cannot count the subscribers of ${TopicArn}: ${message}`);
     }

@@ -5,6 +5,7 @@
 import { isThrottled, nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
+import { CliError, hasKind } from '../base/cli-error.ts';
 import { type ServiceName, titleOf } from './deployment-target.ts';
 
 /** The request that failed. */
@@ -15,21 +16,31 @@ export interface AwsRequest {
   /** The resource, as named in the message. */
   readonly resource: string;
   readonly isLocal: boolean;
+  /** What to do if no policy allows the request. @default attach the operator's policy */
+  readonly howToGrant?: string;
 }
 
 export function explainError(request: AwsRequest, error: unknown): UserError {
-  return error instanceof UserError ? error : new UserError(explain(request, error));
+  return error instanceof UserError ? error : explain(request, error);
 }
 
-const ACCESS_DENIED = 'Access denied:';
+/** Whether an explained error means that the operator lacks a permission. */
+export const isAccessDenied = (error: unknown): error is CliError => hasKind(error, 'not-granted', 'blocked');
 
-/** Whether an explained error says that the operator lacks a permission. */
-export const isAccessDenied = (error: unknown): error is UserError =>
-  error instanceof UserError && error.message.startsWith(ACCESS_DENIED);
+/** Whether an explained error means that a request was throttled. */
+export const wasThrottled = (error: unknown): boolean => hasKind(error, 'throttled');
 
-/** Whether an explained error, which then ends with the name of AWS's error, says that a request was throttled. */
-export const wasThrottled = (error: unknown): boolean =>
-  error instanceof UserError && isThrottled({ name: error.message.split(' ').at(-1) });
+type PolicyOutput = `${'Operator' | 'HistoryPayload' | 'SelfTest' | 'Targets'}PolicyArn`;
+
+/** The advice for a request that one of the stack's policies allows. */
+export const attachPolicy = (output: PolicyOutput): string => `Attach the policy in the stack output ${output}.`;
+
+/** A `catch` callback that names the policy for requests that shared code makes, and has already explained. */
+export const needsPolicy =
+  (output: PolicyOutput) =>
+  (error: unknown): never => {
+    throw hasKind(error, 'not-granted') ? new CliError(error.kind, error.problem, attachPolicy(output)) : error;
+  };
 
 /** Runs an AWS call and converts its errors to UserErrors. Oncehook's own errors are rethrown unchanged. */
 export async function withExplainedErrors<T>(request: AwsRequest, call: () => Promise<T>): Promise<T> {
@@ -41,26 +52,30 @@ export async function withExplainedErrors<T>(request: AwsRequest, call: () => Pr
   }
 }
 
-function explain({ service, action, resource, isLocal }: AwsRequest, error: unknown): string {
+function explain({ service, action, resource, isLocal, howToGrant }: AwsRequest, error: unknown): UserError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   const name = nameOf(error);
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {
-    return 'The local emulator is not responding. Restart it: npx oncehook start';
+    return new UserError('The local emulator is not responding. Restart it: npx oncehook start');
   }
   if (name === 'AccessDenied' && /MultiFactorAuthentication/.test(oneLine(error))) {
-    return 'AWS rejected the MFA code. Wait for the next code and try again.';
+    return new UserError('AWS rejected the MFA code. Wait for the next code and try again.');
   }
   if (/^(UnauthorizedOperation|AuthorizationErrorException|AccessDenied.*)$/.test(name)) {
     // The denied action can differ from the request: without s3:ListBucket, reading a missing object is denied.
     const denied = /not authorized to perform: ([a-z0-9-]+:[A-Za-z]+)/.exec(oneLine(error))?.[1];
-    return `${ACCESS_DENIED} ${denied ?? `${service}:${action}`} on ${resource}. ${adviceOnDenial(oneLine(error))}`;
+    const problem = `Access denied: ${denied ?? `${service}:${action}`} on ${resource}.`;
+    const advice = adviceIfBlocked(oneLine(error));
+    return advice === undefined
+      ? new CliError('not-granted', problem, howToGrant ?? attachPolicy('OperatorPolicyArn'))
+      : new CliError('blocked', problem, advice);
   }
   switch (name) {
     case 'ResourceNotFoundException':
     case 'QueueDoesNotExist':
     case 'AWS.SimpleQueueService.NonExistentQueue':
     case 'NoSuchBucket':
-      return `Cannot find ${resource} in this account and Region. Check --region and AWS_PROFILE.`;
+      return new UserError(`Cannot find ${resource} in this account and Region. Check --region and AWS_PROFILE.`);
     case 'CredentialsProviderError':
     case 'UnrecognizedClientException':
     case 'InvalidClientTokenId':
@@ -69,13 +84,17 @@ function explain({ service, action, resource, isLocal }: AwsRequest, error: unkn
     case 'ExpiredTokenException':
     case 'InvalidSignatureException':
     case 'SignatureDoesNotMatch':
-      return 'AWS credentials are missing, invalid or expired. Sign in again (aws sso login), or set AWS_PROFILE.';
+      return new UserError(
+        'AWS credentials are missing, invalid or expired. Sign in again (aws sso login), or set AWS_PROFILE.',
+      );
     case 'TimeoutError':
-      return `${titleOf(service)} timed out. Check your connection and try again.`;
-    default:
+      return new UserError(`${titleOf(service)} timed out. Check your connection and try again.`);
+    default: {
       if (oneLine(error) === 'Region is missing')
-        return 'No AWS Region is configured. Pass --region, or set AWS_REGION.';
-      return `${titleOf(service)} ${action} failed: ${code || name || 'no response'}`;
+        return new UserError('No AWS Region is configured. Pass --region, or set AWS_REGION.');
+      const problem = `${titleOf(service)} ${action} failed: ${code || name || 'no response'}`;
+      return isThrottled({ name: code || name }) ? new CliError('throttled', problem) : new UserError(problem);
+    }
   }
 }
 
@@ -84,10 +103,10 @@ function explain({ service, action, resource, isLocal }: AwsRequest, error: unkn
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html
  */
-function adviceOnDenial(message: string): string {
+function adviceIfBlocked(message: string): string | undefined {
   const explicit = /with an explicit deny(?: in ([\w -]+? (?:policy|boundary)))?/.exec(message);
   const limit = /because no ((?:service control|session|VPC endpoint) policy|permissions boundary)/.exec(message);
-  if (explicit === null && limit === null) return 'Attach the policy in the stack output OperatorPolicyArn.';
+  if (explicit === null && limit === null) return undefined;
   const blocker = explicit?.[1] ?? `a ${limit?.[1] ?? 'policy'}`;
   return `It is blocked by ${blocker}. Check --region and --profile, or ask your AWS administrator.`;
 }

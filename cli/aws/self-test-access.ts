@@ -8,7 +8,7 @@ import type { SelfTestRequest, SelfTestResponse } from '../../lambda/core/self-t
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
-import { withExplainedErrors } from './explain-error.ts';
+import { needsPolicy, withExplainedErrors } from './explain-error.ts';
 import { createHistoryObjects } from './history-objects.ts';
 import type { OwnTable } from './inspection.ts';
 import { receiverOf, resourcesOfStack } from './resources.ts';
@@ -86,8 +86,4 @@ export async function openSelfTestAccess(target: DeploymentTarget): Promise<Self
   };
 }
 
-function namePolicy(error: unknown): never {
-  throw error instanceof UserError
-    ? new UserError(error.message.replace('OperatorPolicyArn', 'SelfTestPolicyArn'))
-    : error;
-}
+const namePolicy = needsPolicy('SelfTestPolicyArn');

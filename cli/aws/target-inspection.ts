@@ -2,9 +2,8 @@ import { DescribeEventBusCommand, EventBridgeClient } from '@aws-sdk/client-even
 import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import type { TargetsOutput } from '../../lambda/contract.ts';
-import { UserError } from '../../lambda/core/user-error.ts';
 import { type Account, clientConfig } from './deployment-target.ts';
-import { type AwsRequest, explainError } from './explain-error.ts';
+import { type AwsRequest, attachPolicy, explainError } from './explain-error.ts';
 
 /** A target of `publish`, as its stack describes it. */
 export interface InspectedTarget {
@@ -54,6 +53,5 @@ const missingOrThrow =
   (request: Omit<AwsRequest, 'isLocal'>) =>
   (error: unknown): 'missing' => {
     if (/ResourceNotFoundException|QueueDoesNotExist|NonExistentQueue/.test(nameOf(error))) return 'missing';
-    const { message } = explainError({ ...request, isLocal: false }, error);
-    throw new UserError(message.replace('OperatorPolicyArn', 'TargetsPolicyArn'));
+    throw explainError({ ...request, isLocal: false, howToGrant: attachPolicy('TargetsPolicyArn') }, error);
   };

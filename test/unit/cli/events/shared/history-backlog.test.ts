@@ -1,5 +1,6 @@
 /** Commands that select from history wait for its queued writes, and say when they may have missed some. */
 import { describe, expect, it } from 'vitest';
+import { CliError } from '../../../../../cli/base/cli-error.ts';
 import { UserError } from '../../../../../lambda/core/user-error.ts';
 import { aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
 import { HISTORY_QUEUE } from '../../../../support/history/a-history.ts';
@@ -91,13 +92,13 @@ it('refuses a mistyped repair without waiting', async () => {
 });
 
 it.each([
-  ['Access denied: sqs', true],
-  ['Throttled', false],
-])('after "%s", blames the policy: %s', async (message, isBlamed) => {
+  ['not-granted', true],
+  ['throttled', false],
+] as const)('after an error of the kind %s, blames the policy: %s', async (kind, isBlamed) => {
   const h = await aBacklog();
-  h.deployment.historyQueue = async () => ({ depth: () => Promise.reject(new UserError(message)) });
+  h.deployment.historyQueue = async () => ({ depth: () => Promise.reject(new CliError(kind, 'SQS failed')) });
 
   expect((await h.run('events backfill --yes')).notes).toContain(
-    `writes. ${isBlamed ? 'That needs the policy' : message}`,
+    `writes. ${isBlamed ? 'That needs the policy' : 'SQS failed'}`,
   );
 });
