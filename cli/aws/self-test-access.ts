@@ -66,14 +66,15 @@ export async function openSelfTestAccess(target: DeploymentTarget): Promise<Self
         { service: 'lambda', action: 'InvokeFunction', resource: `function ${FunctionName}`, isLocal },
         () => lambda.send(command, { requestTimeout: INVOKE_TIMEOUT_MS }),
       ).catch(namePolicy);
-      const response = Object(JSON.parse(Payload?.transformToString() || '{}'));
+      const response: unknown = JSON.parse(Payload?.transformToString() || '{}');
       if (FunctionError !== undefined) {
-        throw new UserError(
-          `failed to load or crashed: ${[response.errorType, response.errorMessage].filter(Boolean).join(': ')}`,
-        );
+        const details = [valueAt(response, ['errorType']), valueAt(response, ['errorMessage'])];
+        throw new UserError(`failed to load or crashed: ${details.filter(Boolean).join(': ')}`);
       }
-      if (!Array.isArray(response.problems)) throw new UserError('runs code without a self-test. Redeploy the stack.');
-      return response;
+      if (!Array.isArray(valueAt(response, ['problems'])))
+        throw new UserError('runs code without a self-test. Redeploy the stack.');
+      // Only the self-test responds with `problems`.
+      return response as SelfTestResponse;
     },
     deleteItem(table, key) {
       const TableName = resources[`${table}Table`] ?? '';
