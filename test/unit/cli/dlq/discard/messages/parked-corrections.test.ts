@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { hours, Permanent } from '../../../../lambda/oncehook.ts';
-import { CONFIG } from '../../../support/config.ts';
-import { aMailer } from '../../../support/history/a-mailer.ts';
+import { hours, Permanent } from '../../../../../../lambda/oncehook.ts';
+import { CONFIG } from '../../../../../support/config.ts';
+import { aMailer } from '../../../../../support/history/a-mailer.ts';
 import { aParkedReceipt, DISCARD, REPLAY } from './a-parked-receipt.ts';
 
 const RIGHT = 'right@example.com';

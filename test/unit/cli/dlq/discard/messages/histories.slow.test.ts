@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { OperatorInbox } from '../../../../cli/aws/operator-inbox.ts';
+import type { OperatorInbox } from '../../../../../../cli/aws/operator-inbox.ts';
 import { COPIES, DISCARDS, type History, type Mailer, OTHERS, PARKS, REDRIVES, runHistory } from './discard-model.ts';
 
 const SEED = 13;

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { discardEvents } from '../../../../cli/console/server/resolve-parked.ts';
-import { listParked } from '../../../../cli/records/list-events.ts';
-import { isPossiblyApplied } from '../../../../lambda/core/inbox/generation.ts';
-import { seconds } from '../../../../lambda/core/time.ts';
-import { Permanent } from '../../../../lambda/oncehook.ts';
-import { outcomeOfRow } from '../../../../lambda/reconcile/event-status.ts';
-import { aBadRelease, credit } from '../../../support/history/a-bad-release.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
-import { anOutage } from '../../../support/history/an-outage.ts';
-import type { Call } from '../../../support/memory-dynamodb/interception.ts';
-import { DEAD_LETTERS, EVENTS } from '../../../support/receiver.ts';
-import { aParkedEvent, DISCARD } from '../../history/a-parked-event.ts';
+import { discardEvents } from '../../../../../../cli/console/server/resolve-parked.ts';
+import { listParked } from '../../../../../../cli/records/list-events.ts';
+import { isPossiblyApplied } from '../../../../../../lambda/core/inbox/generation.ts';
+import { seconds } from '../../../../../../lambda/core/time.ts';
+import { Permanent } from '../../../../../../lambda/oncehook.ts';
+import { outcomeOfRow } from '../../../../../../lambda/reconcile/event-status.ts';
+import { aBadRelease, credit } from '../../../../../support/history/a-bad-release.ts';
+import { aHistory } from '../../../../../support/history/a-history.ts';
+import { anOutage } from '../../../../../support/history/an-outage.ts';
+import type { Call } from '../../../../../support/memory-dynamodb/interception.ts';
+import { DEAD_LETTERS, EVENTS } from '../../../../../support/receiver.ts';
+import { aParkedEvent, DISCARD } from '../../../../history/a-parked-event.ts';
 
 const REPLAY = 'events replay app e1 --reason again --yes';
 

@@ -1,5 +1,5 @@
-import { Permanent } from '../../../../lambda/oncehook.ts';
-import { aMailer } from '../../../support/history/a-mailer.ts';
+import { Permanent } from '../../../../../../lambda/oncehook.ts';
+import { aMailer } from '../../../../../support/history/a-mailer.ts';
 
 export const REPLAY = 'events replay ledger a1 --reason wrong --yes';
 export const DISCARD = 'dlq discard --queue outbox --all --reason rest --yes';

@@ -5,10 +5,10 @@
  * - A discarded payload is not attempted or mailed again, unless a replay emits it again.
  * - The last emission is mailed, unless the operator has discarded it: by its ID, or by the reason that it was parked for.
  */
-import { type DurationMs, hours } from '../../../../lambda/core/time.ts';
-import { Permanent } from '../../../../lambda/oncehook.ts';
-import { aMailer } from '../../../support/history/a-mailer.ts';
-import { loadRuntime } from '../../../support/releases/previous-runtime.ts';
+import { type DurationMs, hours } from '../../../../../../lambda/core/time.ts';
+import { Permanent } from '../../../../../../lambda/oncehook.ts';
+import { aMailer } from '../../../../../support/history/a-mailer.ts';
+import { loadRuntime } from '../../../../../support/releases/previous-runtime.ts';
 
 export const PARKS = ['reject', 'outage', 'park and wait'] as const;
 export const COPIES = ['copy the first', 'copy the last', 'replay', 'correct'] as const;

@@ -1,10 +1,10 @@
 /** Release 0.12.0 stored no park reason, and gave every second copy of a parked message the reason `permanent`. */
 import { describe, expect, it } from 'vitest';
-import { hours, Permanent, type Work } from '../../../../lambda/oncehook.ts';
-import { TABLES } from '../../../support/config.ts';
-import { aMailer } from '../../../support/history/a-mailer.ts';
-import { sdkError } from '../../../support/protocol.ts';
-import { loadRuntime } from '../../../support/releases/previous-runtime.ts';
+import { hours, Permanent, type Work } from '../../../../../../lambda/oncehook.ts';
+import { TABLES } from '../../../../../support/config.ts';
+import { aMailer } from '../../../../../support/history/a-mailer.ts';
+import { sdkError } from '../../../../../support/protocol.ts';
+import { loadRuntime } from '../../../../../support/releases/previous-runtime.ts';
 
 const BY_REASON = 'dlq discard --queue outbox --because permanent --reason invalid --yes';
 

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { CONFIRM_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/discard.ts';
-import { UserError } from '../../../../lambda/core/user-error.ts';
-import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
-import { dlqOf, parked } from './a-dlq.ts';
+import { CONFIRM_VISIBILITY_TIMEOUT } from '../../../../../cli/dlq/discard.ts';
+import { UserError } from '../../../../../lambda/core/user-error.ts';
+import { anOperatorOfADeployment } from '../../../../support/cli/a-deployment.ts';
+import { dlqOf, parked } from '../a-dlq.ts';
 
 let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 beforeEach(async () => {
