@@ -31,7 +31,7 @@ async function versionOf(
 }
 
 /** Parses the major version from the output of `java -version`: 8 for `1.8.0_412`, and 17 for `17.0.15`. */
-export function parseJavaVersion(output: string): number | undefined {
+function parseJavaVersion(output: string): number | undefined {
   const match = /version "(?:1\.)?(\d+)/.exec(output);
   return match === null ? undefined : Number(match[1]);
 }
