@@ -1,3 +1,4 @@
+import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredValue } from '../aws/secrets-manager.ts';
 
@@ -54,6 +55,3 @@ function parse(text: string | undefined): unknown {
     return undefined;
   }
 }
-
-const isRecord = (value: unknown): value is SecretLists =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,8 +1,9 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { signAsTwilio } from '../../lambda/forward/sign-twilio.ts';
 import { adyenSignature, ITEM } from '../../lambda/providers/adyen.ts';
-import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
+import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { ProviderPreset } from '../../lambda/providers/engine/preset.ts';

@@ -1,8 +1,9 @@
 /** Applies `--set path=value` to a body. */
 
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
+import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { describeInvalidJson, jsonBody } from './json-body.ts';

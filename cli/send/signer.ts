@@ -1,6 +1,7 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
+import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { Scheme } from '../../lambda/providers/engine/scheme.ts';
 import { signBody, signDelivery, type UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 import { jsonBody } from './json-body.ts';

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { fieldsOf, memberAt } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BundlingOptions } from '../../lib/bundling/options.ts';
@@ -81,8 +82,10 @@ function synthesizedReceivers(folder: string): readonly Receiver[] {
     if (name.startsWith('assembly-')) receivers.push(...synthesizedReceivers(path));
     if (!/^manifest\.json$|\.metadata\.json$/.test(name)) continue;
     readJson(path, (_key, value) => {
-      const { entry, loadWith } = Object(valueAt(value, ['type']) === 'oncehook' && valueAt(value, ['data']));
-      if (typeof entry === 'string') receivers.push({ entry, bundling: loadWith?.bundling });
+      const { entry, loadWith } = fieldsOf(valueAt(value, ['type']) === 'oncehook' && valueAt(value, ['data']));
+      // The construct validated these options before it wrote them.
+      if (typeof entry === 'string')
+        receivers.push({ entry, bundling: memberAt(loadWith, 'bundling') as Receiver['bundling'] });
       return value;
     });
   }

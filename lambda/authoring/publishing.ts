@@ -26,8 +26,9 @@ export const publishingOf = (handler: unknown): Publishing | undefined =>
 
 /** The targets of the handlers, including those of a consumer's topics, or `undefined` if none publishes. */
 export function publishedBy(...handlers: readonly unknown[]): readonly string[] | undefined {
+  // `topicsOf` only reads an optional member, so any value will do.
   const targets = handlers
-    .flatMap((handler) => [handler, ...(topicsOf(Object(handler))?.values() ?? [])])
+    .flatMap((handler) => [handler, ...(topicsOf((handler ?? {}) as Parameters<typeof topicsOf>[0])?.values() ?? [])])
     .flatMap((handler) => publishingOf(handler)?.targets ?? []);
   return targets.length === 0 ? undefined : [...new Set(targets)];
 }

@@ -1,6 +1,7 @@
 import type { EventRule } from '../core/handler/handler.ts';
 import type { RateLimit, RuleLimit } from '../core/handler/rate-limit.ts';
 import { anyThat, type OptionRule, optional, readOptions } from '../core/options.ts';
+import { fieldsOf } from '../core/unknown-value.ts';
 import { usesOwn } from './serialize-helper.ts';
 
 /** The lowest rate. With less, hardly any waiting event would get its turn before it is parked. */
@@ -36,7 +37,7 @@ export const RATE_LIMIT: OptionRule<object | undefined> = rateLimitOption('event
  */
 export function hasHelperNamedRateLimit(rule: object): boolean {
   if (!('rateLimit' in rule) || Object.hasOwn(rule, 'rateLimit')) return false;
-  return usesOwn(rule, 'rateLimit') || !('perSecond' in Object(rule.rateLimit));
+  return usesOwn(rule, 'rateLimit') || !('perSecond' in fieldsOf(rule.rateLimit));
 }
 
 /** Returns the rule's own limit, or else its source's. */

@@ -1,4 +1,5 @@
 import { anyThat, type OptionRule, oneOf, optional, readOptions } from '../core/options.ts';
+import { memberAt } from '../core/unknown-value.ts';
 import { hasHelperNamedRateLimit, RATE_LIMIT } from './rate-limit.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { STRICTNESS } from './strictness.ts';
@@ -43,13 +44,9 @@ export function optionsOfRule(rule: object): Readonly<Record<string, OptionRule<
 
 /** @see https://standardschema.dev */
 function isStandardSchema(given: unknown): given is object {
-  const standard: unknown = isObject(given) ? Reflect.get(given, '~standard') : undefined;
-  return isObject(standard) && typeof Reflect.get(standard, 'validate') === 'function';
+  // Some libraries create schemas as functions, or as objects without `Object.prototype`.
+  return typeof memberAt(given, '~standard', 'validate') === 'function';
 }
-
-/** Accepts functions and objects without `Object.prototype` too, because some libraries create schemas that way. */
-const isObject = (given: unknown): given is object =>
-  typeof given === 'function' || (typeof given === 'object' && given !== null);
 
 /** Problems with the second argument of `defineSources`. */
 export const hookProblems = (hooks: unknown): readonly string[] =>

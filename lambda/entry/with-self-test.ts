@@ -1,3 +1,4 @@
+import { fieldsOf } from '../core/unknown-value.ts';
 import type { Serve } from '../function-parts.ts';
 import type { Host } from '../self-test/host.ts';
 
@@ -5,7 +6,7 @@ import type { Host } from '../self-test/host.ts';
 export function withSelfTest<Result>(handle: Serve<Result>, host: Host): Serve<Result> {
   const startMs = Math.round(process.uptime() * 1000);
   return (event, invocation) => {
-    const { oncehook, Records: records } = Object(event);
+    const { oncehook, Records: records } = fieldsOf(event);
     const hasSynthetic = 'isSynthetic' in host && Array.isArray(records) && records.some(host.isSynthetic);
     if (oncehook !== 'self-test' && !hasSynthetic) return handle(event, invocation);
     return import('../self-test/self-test.ts').then(

@@ -1,7 +1,8 @@
 import { isUtf8 } from 'node:buffer';
-import { createFieldReader, type Fields } from '../core/encoding/fields.ts';
+import { createFieldReader } from '../core/encoding/fields.ts';
 import { decodeTextFile, describeJsonError } from '../core/encoding/text-file.ts';
 import { forTenant, isTenantName, splitTenant } from '../core/inbox/tenant-keys.ts';
+import { isObject } from '../core/unknown-value.ts';
 import { UserError } from '../core/user-error.ts';
 
 /** An event exported by `oncehook events export`. It has no signature, so the sender signs it again. */
@@ -74,5 +75,3 @@ function parse(input: unknown): unknown {
     throw new UserError(`The event fixture is ${describeJsonError(error)}. Correct it, or export it again.`);
   }
 }
-
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;

@@ -1,5 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
 import { stringify as legacyQuery, parse as parseLegacyQuery } from 'node:querystring';
+import { fieldsOf } from '../core/unknown-value.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
@@ -69,7 +70,7 @@ function isStreamEvent(body: unknown): boolean {
   return (
     type?.startsWith('com.twilio.') === true &&
     type !== TEST_EVENT &&
-    Object.keys(Object(body)).every((name) => /^[a-z]/.test(name))
+    Object.keys(fieldsOf(body)).every((name) => /^[a-z]/.test(name))
   );
 }
 

@@ -7,6 +7,7 @@ import { isOncehookError } from '../core/errors.ts';
 import { describeFailure, type MapStack } from '../core/failure.ts';
 import { isTenantName } from '../core/inbox/tenant-keys.ts';
 import { type DurationMs, seconds } from '../core/time.ts';
+import { fieldsOf } from '../core/unknown-value.ts';
 import { invalidWork } from '../process/handler/writes.ts';
 import { nameOfThrown } from './verify-async.ts';
 
@@ -30,11 +31,15 @@ export interface LookUpDeps {
 }
 
 export function createLookUpTenant({ reader, withTimeout, mapStack }: LookUpDeps): LookUpTenant {
-  const get: TenantLookup['get'] = async ({ TableName: table, Key }) => {
+  const get = async <Item>({
+    TableName: table,
+    Key,
+  }: Parameters<TenantLookup['get']>[0]): Promise<Item | undefined> => {
     if (typeof table !== 'string' || table === '') throw invalidWork('get: TableName is missing');
     const key = encodeRequestKey(Key ?? {}, `get on ${table}: Key`);
     const item = await reader.get({ table, key }, 'get');
-    return item === undefined ? undefined : Object(decodeItem(item));
+    // Only the caller knows the shape of its own items.
+    return item === undefined ? undefined : (decodeItem(item) as Item);
   };
 
   const call = async (findTenant: FindTenant, name: string, signal: AbortSignal): Promise<TenantResult> => {
@@ -63,7 +68,7 @@ const unavailable = (what: string): TenantResult => ({ kind: 'unavailable', reas
 function readTenant(result: unknown): TenantResult {
   // Any falsy value means that there is no tenant, as in `shop?.isActive && { … }`.
   if (!result) return { kind: 'none', reason: 'unknown_tenant' };
-  const { id, secrets }: { readonly id?: unknown; readonly secrets?: unknown } = Object(result);
+  const { id, secrets } = fieldsOf(result);
   // An integer beyond 2^53 has been rounded, so two tenants could share it.
   const tenant = typeof id === 'bigint' || Number.isSafeInteger(id) ? String(id) : id;
   if (typeof tenant !== 'string' || !isTenantName(tenant)) {

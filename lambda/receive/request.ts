@@ -7,19 +7,20 @@
  */
 import type { InboundRequest } from '../core/event.ts';
 import type { EpochMs } from '../core/time.ts';
+import { isObject } from '../core/unknown-value.ts';
 
 /** Returns `undefined` unless the event is an HTTP API request in payload format 2.0. */
 export function readRequest(event: unknown, receivedAt: EpochMs): InboundRequest | undefined {
-  if (!isRecord(event) || event['version'] !== '2.0') return undefined;
-  const context = isRecord(event['requestContext']) ? event['requestContext'] : {};
-  const http = isRecord(context['http']) ? context['http'] : {};
+  if (!isObject(event) || event['version'] !== '2.0') return undefined;
+  const context = isObject(event['requestContext']) ? event['requestContext'] : {};
+  const http = isObject(context['http']) ? context['http'] : {};
   return {
     method: text(http['method']).toUpperCase(),
     ...addressOf(event),
     sender: text(http['sourceIp']),
     requestId: text(context['requestId']),
     query: text(event['rawQueryString']),
-    headers: lowerCase(isRecord(event['headers']) ? event['headers'] : {}),
+    headers: lowerCase(isObject(event['headers']) ? event['headers'] : {}),
     body: bodyBytes(event),
     receivedAt,
   };
@@ -34,7 +35,7 @@ function bodyBytes(event: Readonly<Record<string, unknown>>): Uint8Array {
 // The path ends in the source's name, or in that and a tenant's name, regardless of any stage or `path` prefix. API
 // Gateway has already decoded the tenant's name, so it may contain anything, and the route is preferred to the path.
 function addressOf(event: Readonly<Record<string, unknown>>): Pick<InboundRequest, 'source' | 'tenantName'> {
-  const { source, tenant } = isRecord(event['pathParameters']) ? event['pathParameters'] : {};
+  const { source, tenant } = isObject(event['pathParameters']) ? event['pathParameters'] : {};
   const path = text(event['rawPath']);
   const sourceIn = (prefix: string) => (typeof source === 'string' ? source : (/\/([^/]+)$/.exec(prefix)?.[1] ?? ''));
   if (typeof tenant === 'string') {
@@ -60,6 +61,4 @@ function lowerCase(headers: Readonly<Record<string, unknown>>): Readonly<Record<
   return Object.fromEntries(lowered);
 }
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -29,6 +29,7 @@ import { createSqsClient } from '../adapters/sqs/client.ts';
 import { SEQUENCES, WINDOWS_KEY } from '../contract.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { type Permission, SELF_TEST_SOURCE } from '../core/self-test.ts';
+import { fieldsOf, memberAt } from '../core/unknown-value.ts';
 import { readHistoryConfig, readKnown, readTargetsConfig } from '../environment.ts';
 import type { Host } from './host.ts';
 
@@ -43,8 +44,8 @@ const EXPECTED = /Validation|ConditionalCheckFailed|TransactionCanceled|EmptyBat
 
 /** The error's name and any denied action. The rest of its message could quote the request. */
 export function describeError(error: unknown): string {
-  const { name, code, message } = Object(isOncehookError(error) ? error.cause : error);
-  const denied = /not authorized to perform: ([\w-]+:\w+)/.exec(message)?.[1];
+  const { name, code, message } = fieldsOf(isOncehookError(error) ? error.cause : error);
+  const denied = /not authorized to perform: ([\w-]+:\w+)/.exec(String(message))?.[1];
   return denied === undefined ? String(code ?? name) : `the role lacks ${denied}`;
 }
 
@@ -76,7 +77,7 @@ async function runProbe({ action, resource, send }: Probe): Promise<{ problem?: 
     const reason = describeError(error);
     if (!EXPECTED.test(reason)) return { problem: `${action} on ${resource} failed: ${reason}` };
     // A transaction is also cancelled if its key is invalid.
-    const cause = Object(error).CancellationReasons?.[0]?.Code ?? reason;
+    const cause = String(memberAt(error, 'CancellationReasons', 0, 'Code') ?? reason);
     return /ConditionalCheckFailed/.test(cause) ? {} : { inconclusive: { action, resource } };
   }
 }

@@ -39,7 +39,8 @@ export async function runSelfTest(
   event: unknown,
   invocation: Invocation,
 ): Promise<unknown> {
-  const input: SelfTestRequest | SQSEvent = Object(event);
+  // `withSelfTest` passes on only these two kinds of event.
+  const input = event as SelfTestRequest | SQSEvent;
   const guarded = <T>(work: Promise<T>) =>
     withTimeout(work, milliseconds(invocation.endsAt - Date.now() - RESERVE)).catch((error) => ({
       problems: [oneLine(error)],

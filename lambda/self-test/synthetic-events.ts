@@ -20,6 +20,7 @@ import type { BodyStore, ConsumerTelemetry, Invocation, Telemetry } from '../cor
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import { COPIES, REQUEUES, type Scenario, SELF_TEST_SOURCE, type SelfTestResponse } from '../core/self-test.ts';
 import { seconds } from '../core/time.ts';
+import { memberAt } from '../core/unknown-value.ts';
 import type { WorkParts } from '../function-parts.ts';
 import { hmac } from '../providers/hmac.ts';
 import type { QueueHost, ReceiveHost } from './host.ts';
@@ -74,7 +75,7 @@ export async function deliver(
       secretsManager: { send: async () => ({ SecretString: JSON.stringify({ [SELF_TEST_SOURCE]: [secret] }) }) },
       sqs: {
         send: (command: never) =>
-          !isInline && Object(command).input.QueueUrl === config.eventsQueueUrl
+          !isInline && memberAt(command, 'input', 'QueueUrl') === config.eventsQueueUrl
             ? parts.sqs.send(command)
             : NO_QUEUES.send(),
       },

@@ -1,4 +1,5 @@
 import { type DeliverTo, readTargets } from '../../lambda/authoring/read-targets.ts';
+import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { fromJson, type SettingRule } from './setting-rules.ts';
 
 const ALLOWED =
@@ -15,6 +16,3 @@ function problemsOf(given: unknown): readonly string[] {
   const value = fromJson(given);
   return isRecord(value) ? readTargets(value).problems : [`must be ${ALLOWED}`];
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,3 +1,4 @@
+import { fieldsOf } from '../../../lambda/core/unknown-value.ts';
 import type { EventDetails } from '../../base/views.ts';
 import { NO_STATEMENTS, PUBLISHED } from '../../records/describe-effects.ts';
 import { shownStatus } from '../../records/shown-status.ts';
@@ -34,7 +35,7 @@ export function describeStatus(event: EventDetails): string | undefined {
   if (status === 'processed' && isPublished) return PUBLISHED;
   if (status !== 'processed' || !isForwarded) return MEANINGS[status];
 
-  const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));
+  const { status: code, guarantee, alreadyApplied } = fieldsOf(JSON.parse(result ?? '{}'));
   // The result has no `guarantee` if the route was replaced by a handler and the event was then replayed. The row is
   // still marked as forwarded, but has the handler's result.
   if (guarantee === undefined) return MEANINGS[status];

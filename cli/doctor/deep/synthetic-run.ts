@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { inboxKey, OUTBOX_SOURCE, outboxId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { type Scenario, SELF_TEST_SOURCE } from '../../../lambda/core/self-test.ts';
 import { milliseconds, seconds } from '../../../lambda/core/time.ts';
+import { memberAt } from '../../../lambda/core/unknown-value.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import type { SelfTestAccess } from '../../aws/self-test-access.ts';
@@ -62,7 +63,7 @@ export async function resultOf(deps: RunDeps, key: string, advice: string): Prom
   const isProcessed = async (): Promise<boolean> => {
     const record = await inbox.read(key);
     if (record?.lastError !== undefined) throw new UserError(record.lastError.message);
-    result = Object(record?.result).value;
+    result = memberAt(record?.result, 'value');
     return record?.row.status === 'processed';
   };
   await waitUntil(deps, isProcessed, advice);

@@ -1,5 +1,6 @@
 import { summarise } from '../../core/failure.ts';
 import type { PublishResult } from '../../core/publication.ts';
+import { fieldsOf } from '../../core/unknown-value.ts';
 
 type Failure = Exclude<PublishResult, { kind: 'accepted' }>;
 
@@ -13,7 +14,7 @@ export function failureOf(error: unknown, permanent: readonly string[]): Failure
   const { name, message } = summarise(error);
   const reason = `${name}: ${message}`;
   if (permanent.includes(name)) return { kind: 'refused', reason };
-  const { $fault }: { readonly $fault?: unknown } = Object(error);
+  const { $fault } = fieldsOf(error);
   return { kind: $fault === undefined ? 'unanswered' : 'failed', reason };
 }
 

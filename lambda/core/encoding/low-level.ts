@@ -5,6 +5,8 @@
  * A key attribute cannot be a map, so a request is in that format exactly when its whole key looks like it. Any other
  * value that looks like it is an ordinary map.
  */
+
+import { fieldsOf } from '../unknown-value.ts';
 import { type AttributeValue, copyBytes, encodeItem, type Item, MAX_DEPTH, refuse } from './attribute-value.ts';
 
 type Attributes = Readonly<Record<string, unknown>>;
@@ -82,7 +84,7 @@ function copyAttribute(value: unknown, path: string, depth: number): AttributeVa
       return { L: Array.from(content, (member, n) => copyAttribute(member, `${path}[${n}]`, depth + 1)) };
     default:
       if (Object.prototype.toString.call(content) !== '[object Object]') return refuse(at, 'must be a plain object');
-      return { M: copyMembers(Object(content), path, depth + 1) };
+      return { M: copyMembers(fieldsOf(content), path, depth + 1) };
   }
 }
 

@@ -2,6 +2,8 @@
  * Encodes step and handler results with the semantics of `JSON.stringify`, while preserving the types that DynamoDB has
  * beyond JSON: big integers, bytes and sets.
  */
+
+import { isObject } from '../unknown-value.ts';
 import { type AttributeValue, encodeValue, isNumberValue } from './attribute-value.ts';
 import { rawJson } from './json.ts';
 import { encodePayload } from './json-payload.ts';
@@ -34,12 +36,10 @@ function keepNumberType(_key: string, value: unknown): unknown {
   return isLarge ? rawJson(value.toExponential()) : value;
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
 function toPlain(given: unknown, key: string, ancestors: readonly object[] = []): unknown {
   if (given instanceof Uint8Array || given instanceof Set || (isObject(given) && isNumberValue(given))) return given;
   const value: unknown =
-    isObject(given) && 'toJSON' in given && typeof given.toJSON === 'function' ? given.toJSON(key) : given;
+    isObject(given) && 'toJSON' in given && typeof given['toJSON'] === 'function' ? given['toJSON'](key) : given;
   if (typeof value === 'function' || typeof value === 'symbol') return undefined;
   if (typeof value === 'number') return Number.isFinite(value) ? value : null;
   if (!isObject(value)) return value;

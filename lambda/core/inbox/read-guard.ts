@@ -58,8 +58,9 @@ type Input = Readonly<Record<string, unknown>>;
 
 /** Adds the guards of one item to the condition of a transaction item. */
 export function withGuards(input: Input, guards: readonly ReadGuard[]): Input {
-  const names: Record<string, string> = { ...Object(input['ExpressionAttributeNames']) };
-  const values: Item = { ...Object(input['ExpressionAttributeValues']) };
+  // The input has the shape of DynamoDB's request.
+  const names = { ...(input['ExpressionAttributeNames'] as Record<string, string> | undefined) };
+  const values = { ...(input['ExpressionAttributeValues'] as Item | undefined) };
   const clauses = guards.flatMap(({ key, attributes, item }) => {
     const keyName = addPlaceholder(names, '#', Object.keys(key)[0] ?? '');
     if (item === undefined) return [`attribute_not_exists(${keyName})`];

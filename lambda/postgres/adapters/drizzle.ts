@@ -1,9 +1,10 @@
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { requireCommitted } from '../transaction/errors.ts';
 import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
-import { intercept, memberAt } from './intercept.ts';
+import { intercept } from './intercept.ts';
 import { watchPglite } from './outside-query.ts';
 import { restoreColumnNames } from './postgres-js.ts';
 import { watchPostgresJs } from './postgres-js-watch.ts';
@@ -39,13 +40,13 @@ export interface DrizzleDatabase<Tx> extends DrizzleTransaction {
 export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<Tx>): Database<Tx> {
   redirectReplicaReads(db);
   // `withReplicas` runs transactions on its primary.
-  const primary: DrizzleDatabase<Tx> = Object(memberAt(db, '$primary') ?? db);
+  const primary = (memberAt(db, '$primary') ?? db) as DrizzleDatabase<Tx>;
   if (unwrap(primary) !== primary) return fromDrizzle(unwrap(primary));
   const usage = 'fromDrizzle takes a Drizzle database on a pool: fromDrizzle(drizzle(new Pool({ connectionString })))';
   requireClient(db, '_', usage);
-  requirePostgresDialect('Drizzle', Object(memberAt(db, 'dialect', 'constructor'))[Symbol.for('drizzle:entityKind')]);
+  requirePostgresDialect('Drizzle', memberAt(db, 'dialect', 'constructor', Symbol.for('drizzle:entityKind')));
   // On a single pg Client, concurrent events would share one transaction.
-  if ('connectionParameters' in Object(db.$client)) requireClient(db.$client, 'totalCount', usage);
+  if ('connectionParameters' in fieldsOf(db.$client)) requireClient(db.$client, 'totalCount', usage);
   // The statements of postgres.js are tracked in the driver, because its nested transactions have their own sessions.
   const isPostgresJs = watchPostgresJs(db.$client);
   // Other drivers may run nested transactions in sessions that are not tracked.

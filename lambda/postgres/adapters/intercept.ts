@@ -1,6 +1,4 @@
-/** Reads a nested member of a library's object. Returns `undefined` if any part of the path is missing. */
-export const memberAt = (target: unknown, ...path: readonly PropertyKey[]): unknown =>
-  path.reduce<unknown>((value, name) => Reflect.get(Object(value), name), target);
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 
 /** Wraps a method of one object, if it has that method. `call` runs the original with the same arguments. */
 export function intercept<Result = unknown>(
@@ -10,7 +8,7 @@ export function intercept<Result = unknown>(
 ): void {
   const original = memberAt(target, method);
   if (typeof original !== 'function') return;
-  Reflect.set(Object(target), method, function (this: unknown, ...args: unknown[]) {
+  Reflect.set(fieldsOf(target), method, function (this: unknown, ...args: unknown[]) {
     return around(() => original.apply(this, args), args);
   });
 }

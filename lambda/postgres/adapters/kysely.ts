@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
+import { memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { registry, unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
-import { intercept, memberAt } from './intercept.ts';
+import { intercept } from './intercept.ts';
 import { requireClient, requirePostgresDialect } from './require-client.ts';
 import { offerSetup } from './setup-with-begin.ts';
 import { watchPool } from './watch-pool.ts';

@@ -1,11 +1,11 @@
 import { AsyncResource } from 'node:async_hooks';
 import { deferred } from '../../core/deferred.ts';
+import { memberAt } from '../../core/unknown-value.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlRow } from '../transaction/database.ts';
 import { requireCommitted } from '../transaction/errors.ts';
 import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
-import { memberAt } from './intercept.ts';
 import { requireClient } from './require-client.ts';
 import { watchPool } from './watch-pool.ts';
 

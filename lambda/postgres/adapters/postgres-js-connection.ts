@@ -3,8 +3,8 @@
  * the library's `begin` rolls back after any failed query, even one that a savepoint has undone.
  */
 import { deferred } from '../../core/deferred.ts';
+import { memberAt } from '../../core/unknown-value.ts';
 import type { Scope } from '../transaction/scope.ts';
-import { memberAt } from './intercept.ts';
 import { execute, handlerOf, isVersion4, type PendingQuery, type Sql } from './postgres-js-query.ts';
 
 /** A connection on which a transaction has begun. */
@@ -70,7 +70,7 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
   const hold = (taken: Connection, query: PendingQuery): void => {
     connection = taken;
     // Keep the connection even if the handler ends the transaction, or Oncehook's next statements could run in another.
-    Object(taken.reserved).release = true;
+    if (taken.reserved) taken.reserved.release = true;
     // A busy pool queues BEGIN behind the application's queries, which closing the connection would fail.
     scope.disconnect = () => (query.active ? close() : undefined);
   };
@@ -82,7 +82,8 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
   pool.unsafe = (_text, _values, options) => {
     const query: PendingQuery = unsafe(statements, [], {
       onexecute(taken: Connection) {
-        Object(options).onexecute(taken);
+        // `begin` passes this private option, which reserves the connection.
+        (options as { onexecute(taken: Connection): void }).onexecute(taken);
         hold(taken, query);
       },
     });
@@ -114,7 +115,7 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
   return {
     send,
     end(command) {
-      if (isHeld) Object(connection?.reserved).release = false;
+      if (isHeld && connection?.reserved) connection.reserved.release = false;
       return send(pool.unsafe(command)).finally(() => lose(new Error('The transaction has ended.')));
     },
   };

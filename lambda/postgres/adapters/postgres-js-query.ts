@@ -3,7 +3,7 @@
  * passes itself to its private `handler`, and the connection later calls its `resolve` or `reject`. Versions 3 and 4
  * both work this way.
  */
-import { memberAt } from './intercept.ts';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 
 /** Receives a query when it is awaited. */
 export type QueryHandler = (query: PendingQuery) => void;
@@ -50,15 +50,15 @@ export const handlerOf = (sql: Sql): QueryHandler => sql.unsafe('').handler;
 
 /** Returns a query's SQL with its fragments. Every value becomes `$1`. */
 export function textOf(part: unknown): string {
-  const { parts, strings, args, items, separator, value } = Object(part);
+  const { parts, strings, args, items, separator, value } = fieldsOf(part);
   if (Array.isArray(part)) return part[0] instanceof Promise ? part.map(textOf).join(' ') : '$1';
   if (part instanceof Promise && Array.isArray(strings)) {
     if (Array.isArray(parts)) return parts.map(textOf).join('; ');
-    return strings.reduce((text, next, n) => `${text}${textOf(args[n - 1])}${next}`);
+    return strings.reduce((text, next, n) => `${text}${textOf(memberAt(args, n - 1))}${next}`);
   }
   if (separator instanceof Promise && Array.isArray(items)) return items.map(textOf).join(` ${textOf(separator)} `);
   // An identifier has no `type`, unlike a parameter, and a `then` that throws, unlike the user's own objects.
-  const isIdentifier = typeof memberAt(part, 'then') === 'function' && !('type' in Object(part));
+  const isIdentifier = typeof memberAt(part, 'then') === 'function' && !('type' in fieldsOf(part));
   return isIdentifier && typeof value === 'string' ? value : '$1';
 }
 

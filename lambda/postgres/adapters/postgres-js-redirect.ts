@@ -1,8 +1,8 @@
 /** Builds `sql` functions that look like postgres.js's own, but pass their queries to Oncehook. */
 import { readFile } from 'node:fs/promises';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { sqlStateOf } from '../transaction/errors.ts';
-import { memberAt } from './intercept.ts';
 import { isVersion4, type PendingQuery, type QueryHandler, type Sql, settle } from './postgres-js-query.ts';
 
 /** The members that build values and identifiers, and send nothing. */
@@ -11,9 +11,10 @@ const HELPERS = ['types', 'typed', 'json', 'array', 'identifier'];
 /** Returns an `sql` function with the query methods of `pool`, whose queries go to `handler`. */
 export function redirectSql(pool: Sql, handler: QueryHandler): Sql {
   const redirected = (method: string, before?: (query: PendingQuery, path: unknown) => Promise<void>) => {
-    const create = method === '' ? pool : memberAt(pool, method);
+    // The pool itself and each redirected method create a query.
+    const create = (method === '' ? pool : memberAt(pool, method)) as (...args: unknown[]) => PendingQuery;
     return (...args: unknown[]): unknown => {
-      const query: PendingQuery = Reflect.apply(Object(create), pool, args);
+      const query: PendingQuery = Reflect.apply(create, pool, args);
       if (!(query instanceof Promise)) return query;
       const send: QueryHandler = (sent) =>
         before === undefined
@@ -23,14 +24,15 @@ export function redirectSql(pool: Sql, handler: QueryHandler): Sql {
               (error) => sent.reject(error),
             );
       // A query reads these settings from its handler.
-      const { debug, options, cancel } = Object(query.handler);
+      const { debug, options, cancel } = fieldsOf(query.handler);
       query.handler = Object.assign(send, { debug, options, cancel });
       return query;
     };
   };
   const sql = redirected('');
   return Object.assign(
-    Object(sql),
+    // The members below complete the function.
+    sql as Sql,
     Object.fromEntries(HELPERS.filter((name) => name in pool).map((name) => [name, memberAt(pool, name)])),
     'batch' in pool ? { batch: redirected('batch') } : {},
     {
@@ -97,7 +99,7 @@ const afterRollback = (): Error =>
  * @param args The arguments of `begin`: the callback, after the transaction's modes if there are any.
  */
 export async function runNested(pool: Sql, nest: SqlLevel['nest'], args: readonly unknown[]): Promise<unknown> {
-  const callback: (sql: Sql) => unknown = Object(args.at(-1));
+  const callback = args.at(-1) as (sql: Sql) => unknown;
   const errors: unknown[] = [];
   let isRolledBack = false;
   let result: unknown;

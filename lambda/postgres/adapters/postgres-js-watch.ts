@@ -2,10 +2,12 @@
  * Gives Oncehook control of its own transactions on a postgres.js pool, whether `fromPostgresJs` or Drizzle begins
  * them, and detects handlers that use the pool directly. The application's other calls are unchanged.
  */
+
+import { memberAt } from '../../core/unknown-value.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import { requireCommitted } from '../transaction/errors.ts';
 import { ownScope, type Scope } from '../transaction/scope.ts';
-import { intercept, isFirstWatch, memberAt } from './intercept.ts';
+import { intercept, isFirstWatch } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
 import { beginOn } from './postgres-js-connection.ts';
 import {
@@ -36,7 +38,8 @@ export function watchPostgresJs(client: unknown): boolean {
   intercept(pool, 'begin', (call, args) => {
     const scope = ownScope();
     if (scope?.phase !== 'begin') return sendOutside(pool, isSingle, call);
-    return transact(pool, begin, scope, Object(args.at(-1)));
+    // Both overloads of `begin` take the callback last.
+    return transact(pool, begin, scope, args.at(-1) as (sql: Sql) => unknown);
   });
   Reflect.set(handlerOf(pool), GUARD, (query: PendingQuery, handler: QueryHandler) => sendOnPool(pool, query, handler));
   guardQueries(Object.getPrototypeOf(pool.unsafe('')));

@@ -36,7 +36,8 @@ export function fromPostgresJs<Tx extends PostgresJsTransaction>(sql: PostgresJs
       const remainingSetup = offerSetup(setup);
       await sql.begin(async (tx) => {
         const query: SqlQuery = async (text, values = []) =>
-          restoreColumnNames(await tx.unsafe(text, Object([...values])));
+          // The parameter is `never[]` only so that a pool with any custom types fits the interface.
+          restoreColumnNames(await tx.unsafe(text, [...values] as never[]));
         for (const statement of remainingSetup()) await query(statement);
         await run(tx, query);
       });

@@ -2,10 +2,12 @@
  * Inspects a Prisma client's version and engine for `fromPrisma`, through internals, because Prisma has no public API
  * for them.
  */
+
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { namedError } from '../transaction/errors.ts';
 import { ownScope } from '../transaction/scope.ts';
-import { intercept, memberAt } from './intercept.ts';
+import { intercept } from './intercept.ts';
 import { otherDatabase } from './require-client.ts';
 
 function versionOf(prisma: object): { readonly major: number; readonly minor: number } {
@@ -35,7 +37,7 @@ export function hasOneConnection(prisma: object): boolean {
   const config = memberAt(prisma, '_engineConfig');
   const adapter = memberAt(config, 'adapter');
   if (adapter !== undefined) return memberAt(adapter, 'config', 'max') === 1;
-  const urlIn = (sources: string) => memberAt(Object.values(Object(memberAt(config, sources)))[0], 'url');
+  const urlIn = (sources: string) => memberAt(Object.values(fieldsOf(memberAt(config, sources)))[0], 'url');
   const declared = urlIn('inlineDatasources');
   const url =
     urlIn('overrideDatasources') ??

@@ -1,10 +1,11 @@
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { markAdapted } from '../transaction/adapted-clients.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { requireCommittedStatus } from '../transaction/errors.ts';
 import { currentOutside, handlerScope, joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
-import { intercept, isFirstWatch, memberAt } from './intercept.ts';
+import { intercept, isFirstWatch } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
 import { hasOneConnection, hasRustEngine, requireSupportedPrisma, surfaceCommitErrors } from './prisma-engine.ts';
 import { requireClient } from './require-client.ts';
@@ -39,7 +40,7 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
   const engine = memberAt(prisma, '_engine');
   // The Rust engine can report success for a transaction that did not commit.
   const verifiesCommit = hasRustEngine(prisma);
-  watchPrisma(prisma, Object(engine));
+  watchPrisma(prisma, fieldsOf(engine));
   return {
     async transaction(run, { setup, timeoutMs }) {
       const { trackUnlessOwn } = joinScope(engine, '$extends' in prisma, prisma);
@@ -68,7 +69,8 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
  * a replica.
  */
 async function verifyCommit(prisma: object, transactionId: unknown): Promise<void> {
-  const plain: PrismaTransaction = Object(originalOf(prisma));
+  // A client has every method of its transactions.
+  const plain = originalOf(prisma) as PrismaTransaction;
   const [row] = await plain.$queryRawUnsafe('select txid_status($1::text::bigint) as status', transactionId);
   requireCommittedStatus(row?.['status']);
 }

@@ -1,7 +1,8 @@
 /** The errors for clients that Oncehook does not support. They never quote the value, which may be a database URL. */
+
+import { memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { markAdapted } from '../transaction/adapted-clients.ts';
-import { memberAt } from './intercept.ts';
 
 /** The error for a client of a database other than PostgreSQL. */
 export const otherDatabase = (client: string): UserError =>
@@ -23,7 +24,7 @@ export function unsupportedClient(client: unknown, usage: string): UserError {
   const refuse = (name: string, alternative: string) =>
     new UserError(`${usage}. It does not support ${name}. ${alternative}`);
   if (has(client, 'getConnection', 'escapeId')) return otherDatabase('mysql2');
-  const dialect = otherDialectOf(Object(memberAt(client, 'dialect', 'constructor'))[Symbol.for('drizzle:entityKind')]);
+  const dialect = otherDialectOf(memberAt(client, 'dialect', 'constructor', Symbol.for('drizzle:entityKind')));
   if (dialect !== undefined) return otherDatabase(`Drizzle with the ${dialect} dialect`);
   if (has(client, 'unsafe', 'begin', 'options')) return new UserError(`${usage}. For postgres.js, use fromPostgresJs.`);
   if (typeof client === 'function' && has(client, 'transaction') && !has(client, 'queryBuilder')) {

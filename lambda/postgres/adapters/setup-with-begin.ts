@@ -2,8 +2,9 @@
  * Sends a transaction's `SET LOCAL` statements in the same round trip as the library's `BEGIN`, as `fromPg` does. A
  * library cannot send several statements at once, but the `pg` connection beneath it can.
  */
+
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { ownScope, type Scope } from '../transaction/scope.ts';
-import { memberAt } from './intercept.ts';
 
 /**
  * Whether a setup statement can be sent together with `BEGIN`. The isolation level cannot, because a library may set
@@ -49,7 +50,7 @@ export function extendBegin(client: object, scope: Scope): () => void {
     const begin = String(memberAt(config, 'text') ?? config);
     if (begin.toLowerCase() !== 'begin') return query.call(client, config, ...rest);
     const text = [begin, ...takeSettings()].join('; ');
-    const sent = query.call(client, typeof config === 'string' ? text : { ...Object(config), text }, ...rest);
+    const sent = query.call(client, typeof config === 'string' ? text : { ...fieldsOf(config), text }, ...rest);
     return Promise.resolve(sent).catch((error) => {
       // Close the connection. After this error the library assumes that no transaction has begun, and would return the
       // connection to the pool inside an aborted transaction.

@@ -1,8 +1,9 @@
+import { fieldsOf, isObject, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import { LONGEST_CONNECT_MS } from '../transaction/availability.ts';
 import { currentOutside, handlerScope, ownScope, runAs, type Scope } from '../transaction/scope.ts';
-import { intercept, isFirstWatch, memberAt } from './intercept.ts';
+import { intercept, isFirstWatch } from './intercept.ts';
 import { connectOutside, type PooledClient, sendOutside } from './outside-query.ts';
 import { extendBegin } from './setup-with-begin.ts';
 
@@ -47,6 +48,9 @@ export function requireUrl(options: unknown): void {
   );
 }
 
+const isPool = (value: unknown): value is { connect(): Promise<PooledClient> } =>
+  isObject(value) && 'totalCount' in value;
+
 /**
  * Lets a transaction close its own connection, whichever library took it from the pool, and detects handlers that use
  * the pool directly. The application's other calls are unchanged.
@@ -55,7 +59,7 @@ export function requireUrl(options: unknown): void {
  */
 export function watchPool(pool: unknown): boolean {
   handlePoolErrors(pool);
-  if (typeof pool !== 'object' || pool === null || !('totalCount' in pool)) return false;
+  if (!isPool(pool)) return false;
   if (unwrap(pool) !== pool) return watchPool(unwrap(pool));
   requireUrl(memberAt(pool, 'options'));
   if (!isFirstWatch(pool)) return true;
@@ -64,7 +68,7 @@ export function watchPool(pool: unknown): boolean {
     if (outside !== undefined) {
       const connecting = connectOutside(
         outside,
-        runAs({}, (): Promise<PooledClient> => Object(pool).connect()),
+        runAs({}, () => pool.connect()),
       );
       if (typeof callback !== 'function') return connecting;
       return void connecting.then(
@@ -84,7 +88,7 @@ export function watchPool(pool: unknown): boolean {
 
 /** Connects with a timeout. Otherwise a handshake with an unresponsive host would occupy its pool slot forever. */
 function withConnectTimeout(pool: object, connect: () => unknown): unknown {
-  const options: { max?: number; connectionTimeoutMillis?: number | undefined } = Object(memberAt(pool, 'options'));
+  const options: { max?: number; connectionTimeoutMillis?: number | undefined } = fieldsOf(memberAt(pool, 'options'));
   const configured = options.connectionTimeoutMillis;
   if (memberAt(pool, 'totalCount') !== options.max) options.connectionTimeoutMillis ||= LONGEST_CONNECT_MS;
   try {
@@ -99,7 +103,8 @@ function withConnectTimeout(pool: object, connect: () => unknown): unknown {
  * releases one that has stopped responding.
  */
 async function acquire(scope: Scope, connecting: unknown): Promise<unknown> {
-  const client: { release(destroy?: unknown): void } = Object(await connecting);
+  // pg adds `release` to each client that it checks out.
+  const client = (await connecting) as { release(destroy?: unknown): void };
   const original = client.release;
   const restoreQuery = extendBegin(client, scope);
   let isReleased = false;

@@ -1,3 +1,4 @@
+import { fieldsOf } from '../../core/unknown-value.ts';
 import { redirectReplicaReads } from '../adapters/drizzle.ts';
 import { unsupportedClient } from '../adapters/require-client.ts';
 import { type AmbientRunner, registry } from '../transaction/ambient-registry.ts';
@@ -26,7 +27,7 @@ export function ambient<Client extends object>(client: Client): Client {
 
 function register(client: object): object {
   const libraries: readonly Library[] = [PRISMA, DRIZZLE, KYSELY, PG, POSTGRES_JS];
-  const library = libraries.find(({ isClient }) => isClient(Object(client)));
+  const library = libraries.find(({ isClient }) => isClient(fieldsOf(client)));
   if (library === undefined) {
     throw unsupportedClient(
       client,
@@ -45,7 +46,7 @@ function register(client: object): object {
 }
 
 function wrapReplicas(replicated: object): object {
-  const wrapper = withPrimary(replicated, ambient(Object(Reflect.get(replicated, '$primary'))));
+  const wrapper = withPrimary(replicated, ambient(fieldsOf(Reflect.get(replicated, '$primary'))));
   redirectReplicaReads(wrapper);
   return wrapper;
 }
@@ -62,7 +63,7 @@ function contextFor(library: Library, client: object): Context | undefined {
   const { baseOf = (each) => each } = library;
   const base = baseOf(client);
   const joins =
-    transaction !== undefined && (baseOf(Object(transaction.client)) === base || transaction.isTestDatabase);
+    transaction !== undefined && (baseOf(fieldsOf(transaction.client)) === base || transaction.isTestDatabase);
   const production = scope.effects?.productionClients;
   const isCovered = joins ? (production?.has(base) ?? true) || production?.has(client) : isOnAmbientPool(client);
   if (!isCovered && scope.phase === 'handler') scope.warn(OUTSIDE_QUERY_WARNING);
@@ -71,6 +72,6 @@ function contextFor(library: Library, client: object): Context | undefined {
 
 /** Whether a Drizzle database is built on an ambient pool, which then routes its queries into the transaction. */
 function isOnAmbientPool(client: object): boolean {
-  const pool: object = Object(Reflect.get(client, '$client'));
+  const pool = fieldsOf(Reflect.get(client, '$client'));
   return registry().clients.get(pool)?.wrapper === pool;
 }

@@ -2,7 +2,9 @@
  * Keeps the reads of a `withReplicas` database in the event's transaction. Such a database is a plain object, whose
  * methods are closures over its primary and its replicas, so they are replaced one by one.
  */
-import { intercept, isFirstWatch, memberAt } from '../adapters/intercept.ts';
+
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
+import { intercept, isFirstWatch } from '../adapters/intercept.ts';
 import { isPostgresJs } from '../adapters/postgres-js-query.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import { currentOutside, handlerScope } from '../transaction/scope.ts';
@@ -21,17 +23,19 @@ const forward =
   (target: () => object, name: string) =>
   (...args: unknown[]): unknown => {
     const db = target();
-    return Reflect.apply(Object(memberAt(db, name)), db, args);
+    // Only the names of Drizzle's methods are forwarded.
+    return Reflect.apply(memberAt(db, name) as () => unknown, db, args);
   };
 
 /** Changes a `withReplicas` database so that its reads join the transaction of its ambient primary. */
 export function joinReplicas(replicated: object, createReader: ReaderFactory): void {
   if (!isFirstWatch(replicated)) return;
-  const select: () => unknown = Object(memberAt(replicated, 'select'));
+  // The original method, which picks a replica.
+  const select = memberAt(replicated, 'select') as () => unknown;
   const readers = new WeakMap<object, object>();
   // Older versions do not expose their replicas, but a query builder holds the session of the one that was picked.
   const pickReader = (): object => {
-    const session: object = Object(memberAt(select(), 'session'));
+    const session = fieldsOf(memberAt(select(), 'session'));
     const reader = readers.get(session) ?? createReader(session);
     readers.set(session, reader);
     return reader;
@@ -80,9 +84,9 @@ function watchOtherSessions(primary: object): void {
 function warnIfReplica(client: unknown, sql: string): void {
   const scope = handlerScope();
   if (scope?.phase !== 'handler' || currentOutside() !== undefined) return;
-  if (!replicatedPrimaries.has(Object(scope.adapted))) return;
-  const isPool = isPostgresJs(client) || 'totalCount' in Object(client);
-  if (isPool && !scope.clients.has(unwrap(Object(client))) && !statementsOf(sql).some(isWrite)) {
+  if (!replicatedPrimaries.has(fieldsOf(scope.adapted))) return;
+  const isPool = isPostgresJs(client) || 'totalCount' in fieldsOf(client);
+  if (isPool && !scope.clients.has(unwrap(fieldsOf(client))) && !statementsOf(sql).some(isWrite)) {
     scope.warn(REPLICA_WARNING);
   }
 }

@@ -1,5 +1,5 @@
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { JOIN_REPLICAS } from '../adapters/drizzle.ts';
-import { memberAt } from '../adapters/intercept.ts';
 import { LEVEL } from '../adapters/postgres-js-redirect.ts';
 import {
   type Context,
@@ -33,7 +33,8 @@ export const DRIZZLE: Library<Drizzle, Drizzle> = {
     const redirectFrom = (session: object): Drizzle =>
       redirect(
         db,
-        (query) => sendAmbient(current(), query, () => query.inside(Object({ _: { session } }))),
+        // A query reads only the session of the database that it runs on.
+        (query) => sendAmbient(current(), query, () => query.inside({ _: { session } } as Drizzle)),
         (run, config) =>
           dispatch(
             current(),
@@ -71,7 +72,7 @@ const runNested = (context: Context<Drizzle>, run: (tx: unknown) => unknown, con
     const errors: unknown[] = [];
     const result = await run(bind(nested, errors));
     // postgres.js fails a transaction with the driver's error even if its callback has caught that error.
-    const isPostgresJs = LEVEL in Object(memberAt(context.transaction.tx, '_', 'session', 'client'));
+    const isPostgresJs = LEVEL in fieldsOf(memberAt(context.transaction.tx, '_', 'session', 'client'));
     if (isPostgresJs && errors.length > 0) throw memberAt(errors[0], 'cause') ?? errors[0];
     return result;
   });

@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
-import { memberAt } from '../adapters/intercept.ts';
 import { type Context, dispatch, type Library, sendAmbient, sendBound, type TextQuery } from './context.ts';
 import { createSession } from './session.ts';
 
@@ -75,7 +75,7 @@ const keepContext = (arg: unknown): unknown =>
  * the object, and a client would call it instead of resolving its promise.
  */
 const dropCallback = (arg: unknown): unknown =>
-  memberAt(arg, 'callback') === undefined ? arg : Object.assign(Object.create(Object(arg)), { callback: undefined });
+  memberAt(arg, 'callback') === undefined ? arg : Object.assign(Object.create(fieldsOf(arg)), { callback: undefined });
 
 const isCursor = (config: unknown): boolean => typeof memberAt(config, 'submit') === 'function';
 
@@ -148,7 +148,7 @@ function callQuery(
  */
 function refusePrisma(config: unknown): void {
   if (memberAt(config, 'rowMode') !== 'array') return;
-  if (!/^(name,)?text,values,rowMode,types$/.test(Object.keys(Object(config)).join())) return;
+  if (!/^(name,)?text,values,rowMode,types$/.test(Object.keys(fieldsOf(config)).join())) return;
   throw new UserError(
     'Prisma cannot use an ambient pool. Give it a plain pool, and wrap the Prisma client in ambient().',
   );

@@ -63,7 +63,8 @@ export const POSTGRES_JS: Library<Sql, TransactionSql> = {
     });
     return Object.setPrototypeOf(sql, pool);
   },
-  bind: (context) => transactionSql(Object(context.transaction.client), levelOf(context)),
+  // `isTransaction` has accepted the transaction, so postgres.js opened it.
+  bind: (context) => transactionSql((context.transaction.client ?? {}) as Sql, levelOf(context)),
 };
 
 /** Adapts a query so that it can be sent in the event's transaction, or on a pool or reserved connection. */

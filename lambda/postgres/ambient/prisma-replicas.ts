@@ -3,7 +3,9 @@
  * tells that extension, and no other, about the event's transaction. Other extensions open a transaction of their own
  * if they see none, for example to set a tenant for row-level security, and must go on doing so.
  */
-import { intercept, memberAt } from '../adapters/intercept.ts';
+
+import { memberAt } from '../../core/unknown-value.ts';
+import { intercept } from '../adapters/intercept.ts';
 
 interface Call {
   readonly __internalParams: { readonly transaction?: unknown };

@@ -3,8 +3,8 @@
  * there keeps lazy promises, the fluent API and extension methods as they are. It is not public, so `wrap` checks for it.
  */
 
+import { memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
-import { memberAt } from '../adapters/intercept.ts';
 import { originalOf, sqlOf } from '../adapters/prisma.ts';
 import { registry, unwrap } from '../transaction/ambient-registry.ts';
 import { currentOutside, handlerScope } from '../transaction/scope.ts';
@@ -40,6 +40,14 @@ interface Prisma {
   _createPrismaPromise(send: (transaction: { readonly kind: string }) => Promise<unknown>): PromiseLike<unknown>;
 }
 
+/** A query that has not been sent yet. */
+interface PrismaPromise {
+  requestTransaction(handle: unknown): PromiseLike<unknown>;
+}
+
+const isPrismaPromise = (value: unknown): value is PrismaPromise =>
+  memberAt(value, Symbol.toStringTag) === 'PrismaPromise';
+
 /** Ambient support for a Prisma client. */
 export const PRISMA: Library<Prisma, Prisma> = {
   name: 'Prisma',
@@ -68,7 +76,8 @@ export const PRISMA: Library<Prisma, Prisma> = {
         ),
     });
   },
-  bind: (context) => bind(Object(context.transaction.client), context),
+  // `isTransaction` has accepted the transaction, so Prisma opened it.
+  bind: (context) => bind(context.transaction.client as Prisma, context),
 };
 
 interface Target {
@@ -94,12 +103,12 @@ function bind(prisma: Prisma, context: Context<Prisma>): Prisma {
 const runNested = (prisma: Prisma, context: Context<Prisma>, input: Input, options: Options): Promise<unknown> =>
   nest(context, options?.isolationLevel ?? '', async (nested) => {
     if (typeof input === 'function') return input(bind(prisma, nested));
-    if (input.some((item) => Object(item)[Symbol.toStringTag] !== 'PrismaPromise')) {
+    if (!input.every(isPrismaPromise)) {
       throw new UserError('$transaction takes an array of Prisma queries that have not been awaited.');
     }
     const results: unknown[] = [];
     const handle = await nested.transaction.tx._createPrismaPromise(async (transaction) => transaction);
-    for (const query of input) results.push(await Object(query).requestTransaction(handle));
+    for (const query of input) results.push(await query.requestTransaction(handle));
     return results;
   });
 
@@ -138,7 +147,8 @@ function redirect(prisma: Prisma, target: Target): Prisma {
       // The function gets the ambient client, so an extension that keeps it for its own queries joins too.
       const extended: object = extension(proxy);
       const client = memberAt(extended, UNWRAPPED);
-      if (client !== undefined) target.register?.(Object(client), extended);
+      // Only this function sets `UNWRAPPED`, and always to a client.
+      if (client !== undefined) target.register?.(client as Prisma, extended);
       return extended;
     },
     [UNWRAPPED]: prisma,
@@ -181,9 +191,10 @@ function replicaMethodsOf(prisma: Prisma, target: Target): object {
   const wrap =
     (name: string) =>
     (...args: unknown[]): unknown => {
-      const returned: unknown = Reflect.apply(Object(memberAt(prisma, name)), prisma, args);
+      // Only methods are wrapped, and a result with `_executeRequest` is a client.
+      const returned: unknown = Reflect.apply(memberAt(prisma, name) as () => unknown, prisma, args);
       if (typeof memberAt(returned, '_executeRequest') !== 'function') return returned;
-      const client: Prisma = unwrap(Object(returned));
+      const client = unwrap(returned as Prisma);
       const wrapper =
         redirected.get(client) ?? (name === '$primary' ? derive(client, target) : redirectReplica(client));
       redirected.set(client, wrapper);

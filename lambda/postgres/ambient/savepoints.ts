@@ -15,7 +15,8 @@
  * left on the stack and released together, because not every driver can send a release and the next savepoint as one
  * string.
  */
-import { memberAt } from '../adapters/intercept.ts';
+
+import { memberAt } from '../../core/unknown-value.ts';
 import type { SqlQuery } from '../transaction/database.ts';
 import { isAborted, isConflict, isLockTimeout, namedError, sqlStateOf } from '../transaction/errors.ts';
 import { DRIFT } from './drift.ts';

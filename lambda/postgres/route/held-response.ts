@@ -8,6 +8,7 @@
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import timers from 'node:timers';
 import { deferred } from '../../core/deferred.ts';
+import { isObject } from '../../core/unknown-value.ts';
 
 // Captured at import, before a user's test can install fake timers.
 const { setImmediate: nextTurn } = timers;
@@ -191,6 +192,5 @@ function override(target: object, members: object): () => void {
   };
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 const isCallback = (value: unknown): value is () => void => typeof value === 'function';
 const isEncoding = (value: unknown): value is BufferEncoding => typeof value === 'string' && Buffer.isEncoding(value);

@@ -9,7 +9,8 @@
 import { deferred } from '../../core/deferred.ts';
 import { describeFailure } from '../../core/failure.ts';
 import type { DurationMs } from '../../core/time.ts';
-import { isFirstWatch, memberAt } from '../adapters/intercept.ts';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
+import { isFirstWatch } from '../adapters/intercept.ts';
 import type { Warn } from '../transaction/warnings.ts';
 
 const STILL_RUNNING =
@@ -111,7 +112,7 @@ export function observeExpress(req: object, handler: object, observer: LayerObse
 }
 
 function wrapLayers(router: unknown): boolean {
-  const prototype: object = Object(memberAt(router, 'stack', '0', 'constructor', 'prototype'));
+  const prototype: object = fieldsOf(memberAt(router, 'stack', '0', 'constructor', 'prototype'));
   const method = ['handleRequest', 'handle_request'].find((name) => name in prototype);
   if (method === undefined) return false;
   if (!isFirstWatch(prototype)) return true;

@@ -4,6 +4,7 @@
  * So `db.nodeRoute` runs as middleware, and this interceptor reports the controller's progress to it.
  */
 import { deferred } from '../../core/deferred.ts';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { intercept, isFirstWatch } from '../adapters/intercept.ts';
 import { handlerScope } from '../transaction/scope.ts';
 import type { LaterHandlers } from './later-handlers.ts';
@@ -18,14 +19,15 @@ const LATER = Symbol.for('oncehook.laterHandlers');
  */
 export function observeController(res: object, later: LaterHandlers, track: (controller: Promise<void>) => void): void {
   Reflect.set(res, TRACK, track);
-  Reflect.set(Object(handlerScope()), LATER, later);
+  Reflect.set(fieldsOf(handlerScope()), LATER, later);
 }
 
 /** NestJS calls a controller's method through the method's `apply` property, after every interceptor. */
 function observeMethod(method: unknown): void {
   if (typeof method !== 'function' || !isFirstWatch(method)) return;
   intercept(method, 'apply', (call) => {
-    const later: LaterHandlers | undefined = Reflect.get(Object(handlerScope()), LATER);
+    // Only `observeController` sets this member.
+    const later = memberAt(handlerScope(), LATER) as LaterHandlers | undefined;
     try {
       return later === undefined ? call() : later.follow(call());
     } catch (error) {
@@ -58,13 +60,14 @@ export const nestInterceptor: {
   intercept<Result>(context: { getArgByIndex(index: number): unknown }, next: { handle(): Result }): Result;
 } = {
   intercept(context, next) {
-    const response = Object(context.getArgByIndex(1));
-    const track: unknown = (response.raw ?? response)[TRACK];
+    const response = context.getArgByIndex(1);
+    const track = memberAt(memberAt(response, 'raw') ?? response, TRACK);
     const result = next.handle();
     if (typeof track !== 'function') return result;
-    observeMethod(Object(context).getHandler?.());
+    if ('getHandler' in context && typeof context.getHandler === 'function') observeMethod(context.getHandler());
 
-    const source: Observable & object = Object(result);
+    // NestJS returns an RxJS observable, whose type this package cannot import.
+    const source = result as Observable & object;
     const subscribe = (subscriber: Observer): (() => void) => {
       const controller = deferred<void>();
       let hasValue = false;

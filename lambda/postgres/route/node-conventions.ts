@@ -1,5 +1,6 @@
 /** How each family of frameworks calls a handler, and how the handler reports its result or an error. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { isErrorSignal } from './later-handlers.ts';
 
@@ -30,16 +31,17 @@ interface FastifyReply {
   send(payload: unknown): unknown;
 }
 
-const hasMethod = (value: unknown, name: string): boolean => typeof Object(value)[name] === 'function';
+const hasMethod = (value: unknown, name: string): boolean => typeof memberAt(value, name) === 'function';
 const isRequest = (value: unknown): value is IncomingMessage => hasMethod(value, 'unshift');
 const isResponse = (value: unknown): value is ServerResponse => hasMethod(value, 'writeHead');
-const isReply = (value: unknown): value is FastifyReply => hasMethod(value, 'send') && isResponse(Object(value).raw);
+const isReply = (value: unknown): value is FastifyReply =>
+  hasMethod(value, 'send') && isResponse(memberAt(value, 'raw'));
 
 /** @throws UserError if `args` do not start with a request and a response. */
 export function invocationOf(handler: Handler, args: readonly unknown[]): Invocation {
   const [request, response] = args;
   if (isRequest(request) && isResponse(response)) return { req: request, res: response, ...callConnect(handler, args) };
-  const { raw } = Object(request);
+  const { raw } = fieldsOf(request);
   if (isRequest(raw) && isReply(response))
     return { req: raw, res: response.raw, ...callFastify(handler, args, response) };
   throw new UserError(

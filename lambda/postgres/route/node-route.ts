@@ -6,6 +6,7 @@
  */
 import { deferred } from '../../core/deferred.ts';
 import type { DurationMs } from '../../core/time.ts';
+import { fieldsOf } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { handlerScope } from '../transaction/scope.ts';
 import type { Warn } from '../transaction/warnings.ts';
@@ -39,7 +40,7 @@ export function createNodeRoute<This, Args extends unknown[]>(
     let returned: unknown;
     const invocation = invocationOf((...given) => (returned = Reflect.apply(handler, this, given)), args);
     const { req, res } = invocation;
-    const body = bodyOf(req, Object(args[0]));
+    const body = bodyOf(req, fieldsOf(args[0]));
     let run: HandlerRun | undefined;
     const outcome = await protocol({
       header: (name) => req.headers[name]?.toString(),

@@ -2,6 +2,8 @@
  * The registry through which adapters and transactions find ambient clients. The rest of the ambient code is bundled
  * only if `ambient` is called.
  */
+
+import { fieldsOf } from '../../core/unknown-value.ts';
 import type { SqlQuery } from './database.ts';
 
 /** The open transaction that ambient clients join. */
@@ -52,10 +54,10 @@ export const unwrap = <Client extends object>(client: Client): Client =>
 export function findAmbient(
   transaction: Joinable,
 ): (<T>(handler: (tx: unknown) => Promise<T>) => Promise<T>) | undefined {
-  const own = registry().clients.get(Object(transaction.client))?.runner;
+  const own = registry().clients.get(fieldsOf(transaction.client))?.runner;
   const isTestDatabase = transaction.isTestDatabase && own === undefined;
   // A user's wrapper around an adapter may have replaced the transaction object.
   const candidates = own !== undefined ? [own] : isTestDatabase ? [...registry().runners.values()] : [];
-  const runner = candidates.find(({ isTransaction }) => isTransaction(Object(transaction.tx)));
+  const runner = candidates.find(({ isTransaction }) => isTransaction(fieldsOf(transaction.tx)));
   return runner && ((handler) => runner.run({ ...transaction, isTestDatabase }, handler));
 }

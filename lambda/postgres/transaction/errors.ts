@@ -1,4 +1,5 @@
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
+import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { rejectedCommitInPrisma, type ServerError, serverErrorInPrisma } from './prisma-errors.ts';
 
@@ -6,9 +7,7 @@ import { rejectedCommitInPrisma, type ServerError, serverErrorInPrisma } from '.
 export const namedError = (name: string, message: string): Error => Object.assign(new Error(message), { name });
 
 /** Whether `error` has this name. */
-export const isNamed = (error: unknown, name: string): error is Error => field(error, 'name') === name;
-
-const field = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
+export const isNamed = (error: unknown, name: string): error is Error => memberAt(error, 'name') === name;
 
 /**
  * How many wrapped errors are followed. It is enough for a user's wrapper around a library's wrapper, and also stops
@@ -21,7 +20,7 @@ function chainOf(error: unknown): readonly object[] {
   const chain: object[] = [];
   for (let link = error; typeof link === 'object' && link !== null && chain.length < MAX_DEPTH; ) {
     chain.push(link);
-    link = field(link, 'cause') ?? field(field(link, 'meta'), 'driverAdapterError');
+    link = memberAt(link, 'cause') ?? memberAt(link, 'meta', 'driverAdapterError');
   }
   return chain;
 }
@@ -32,8 +31,8 @@ function chainOf(error: unknown): readonly object[] {
 function serverErrorInDriver(link: object): ServerError | undefined {
   // postgres.js 3 has only `severity_local` for an error of PgBouncer.
   const hasSeverity = 'severity' in link || 'severity_local' in link;
-  const code = field(link, 'originalCode') ?? (hasSeverity ? field(link, 'code') : undefined);
-  const message = String(field(link, 'originalMessage') ?? field(link, 'message'));
+  const code = memberAt(link, 'originalCode') ?? (hasSeverity ? memberAt(link, 'code') : undefined);
+  const message = String(memberAt(link, 'originalMessage') ?? memberAt(link, 'message'));
   return typeof code === 'string' ? { code, message } : undefined;
 }
 
@@ -65,7 +64,7 @@ export const isAborted = (error: unknown): boolean =>
  * covers errors that are found later. An error in a function's SQL has a context, in `where`.
  */
 export const isUnparsed = (error: unknown): boolean =>
-  chainOf(error).some((link) => field(link, 'routine') === 'scanner_yyerror' && !field(link, 'where'));
+  chainOf(error).some((link) => memberAt(link, 'routine') === 'scanner_yyerror' && !memberAt(link, 'where'));
 
 /** The handler's failure for a transaction that PostgreSQL rolled back although the handler returned. */
 export const transactionAborted = (cause?: unknown): Error =>
@@ -79,7 +78,7 @@ export const transactionAborted = (cause?: unknown): Error =>
 
 /** @throws `TransactionAborted` if this result of `COMMIT` reports a rollback, which is not an error to `pg`. */
 export function requireCommitted(result: unknown): void {
-  if (field(result, 'command') === 'ROLLBACK') throw transactionAborted();
+  if (memberAt(result, 'command') === 'ROLLBACK') throw transactionAborted();
 }
 
 /** @throws unless this result of `txid_status` shows that the transaction committed. */
@@ -98,7 +97,7 @@ export const isLoginRejected = (error: unknown): boolean =>
 /** The codes and messages of a driver's error, for matching only. Prisma keeps them in `kind` and `reason`. */
 const textOf = (error: unknown): string =>
   chainOf(error)
-    .flatMap((link) => ['code', 'errorCode', 'kind', 'reason', 'message'].map((name) => field(link, name)))
+    .flatMap((link) => ['code', 'errorCode', 'kind', 'reason', 'message'].map((name) => memberAt(link, name)))
     .filter((part) => typeof part === 'string')
     .join(' ');
 
@@ -185,17 +184,17 @@ export function toUnavailable(error: unknown): Error {
   if (advice !== undefined) return namedError(DATABASE_UNAVAILABLE, advice);
   const root = chainOf(error).at(-1);
   const reason = String(
-    field(root, 'code') ??
-      field(root, 'errorCode') ??
-      field(root, 'reason') ??
-      field(root, 'kind') ??
-      field(root, 'message') ??
+    memberAt(root, 'code') ??
+      memberAt(root, 'errorCode') ??
+      memberAt(root, 'reason') ??
+      memberAt(root, 'kind') ??
+      memberAt(root, 'message') ??
       'unknown error',
   );
   const safe = reason.replace(/(\b\w+:\/\/|password['"]?\s*[=:]).*/is, '…');
   // A `TypeError` from the network has a code or a cause. One with neither comes from calling a method that the client
   // lacks.
-  if (isNamed(root, 'TypeError') && field(root, 'code') === undefined && !/fetch|network|socket/i.test(reason)) {
+  if (isNamed(root, 'TypeError') && memberAt(root, 'code') === undefined && !/fetch|network|socket/i.test(reason)) {
     return namedError(
       DATABASE_UNAVAILABLE,
       `The database client failed with a TypeError (${safe}). Check the function passed to postgres(), and that docs/reference/database-clients.md lists the client's version.`,
@@ -218,6 +217,6 @@ export function toCommitError(error: unknown): Error {
   if (server !== undefined && !SERVER_FAULT.test(server.code)) {
     return rejected(`${server.message} (SQLSTATE ${server.code})`);
   }
-  const reason = rejectedCommitInPrisma(Object(error));
+  const reason = rejectedCommitInPrisma(fieldsOf(error));
   return reason === undefined ? toUnavailable(error) : rejected(withoutQuoted(reason));
 }

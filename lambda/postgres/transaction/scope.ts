@@ -28,6 +28,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Deferred, deferred } from '../../core/deferred.ts';
+import { fieldsOf } from '../../core/unknown-value.ts';
 import { unwrap } from './ambient-registry.ts';
 import type { Effects } from './effects.ts';
 import { isWrite, statementsOf } from './sql-text.ts';
@@ -132,10 +133,10 @@ export const currentOutside = (): Outside | undefined => storage.getStore()?.out
 export function joinScope(
   client: unknown,
   isTracked = true,
-  adapted: object = Object(client),
+  adapted: object = fieldsOf(client),
 ): { readonly trackUnlessOwn: Track } {
   const scope = ownScope() ?? createScope();
-  scope.clients.add(unwrap(Object(client)));
+  scope.clients.add(unwrap(fieldsOf(client)));
   scope.adapted = adapted;
   scope.isTracked = isTracked;
   // A user's wrapper may call the adapter again after a failed COMMIT.

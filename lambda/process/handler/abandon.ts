@@ -1,3 +1,5 @@
+import { fieldsOf } from '../../core/unknown-value.ts';
+
 const ABANDONED = new WeakSet<object>();
 
 let isFiltering = false;
@@ -10,14 +12,14 @@ let isFiltering = false;
  * withheld from all of them. Every other rejection is reported as before.
  */
 export function abandon<Thrown>(error: Thrown): Thrown {
-  ABANDONED.add(Object(error));
+  ABANDONED.add(fieldsOf(error));
   if (isFiltering) return error;
   isFiltering = true;
   const { emit } = process;
   Object.assign(process, {
     emit(this: unknown, ...args: unknown[]): unknown {
       const [name, reason] = args;
-      return (name === 'unhandledRejection' && ABANDONED.has(Object(reason))) || Reflect.apply(emit, this, args);
+      return (name === 'unhandledRejection' && ABANDONED.has(fieldsOf(reason))) || Reflect.apply(emit, this, args);
     },
   });
   return error;

@@ -1,3 +1,5 @@
+import { isRecord } from '../../core/unknown-value.ts';
+
 /** Sets a value at a path, creating the intermediate objects. */
 export function setAt(target: Record<string, unknown>, path: readonly string[], value: unknown): void {
   const [name, ...rest] = path;
@@ -12,10 +14,6 @@ export function setAt(target: Record<string, unknown>, path: readonly string[], 
     configurable: true,
   });
 }
-
-/** Whether the value is a JSON object, as opposed to an array, `null` or a primitive. */
-export const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Expands space-separated, dotted paths below `root`, which is empty for the body itself. */
 export const pathsUnder = (root: string, ...lines: readonly string[]): readonly (readonly string[])[] =>

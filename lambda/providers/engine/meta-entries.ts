@@ -1,6 +1,7 @@
 /** Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`. */
+
+import { isRecord } from '../../core/unknown-value.ts';
 import { listed } from './batch.ts';
-import { isRecord } from './body-path.ts';
 import { idAt } from './event-id.ts';
 import type { EventTime } from './preset.ts';
 import { valueAt } from './read-location.ts';

@@ -10,6 +10,7 @@ import type { ClientRequest } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
+import { fieldsOf } from '../../../lambda/core/unknown-value.ts';
 import { userSecretVariable, userTableVariable } from '../../../lambda/environment.ts';
 
 /**
@@ -55,7 +56,7 @@ export function guardNetwork({ refuse }: Refusals, allowed: URL): void {
   const { connect } = Socket.prototype;
   Socket.prototype.connect = function (this: Socket, ...args: unknown[]) {
     // `net.connect` passes its arguments as one array.
-    const { host, port } = Object(args.flat()[0]);
+    const { host, port } = fieldsOf(args.flat()[0]);
     if (host !== allowed.hostname || String(port) !== allowed.port) refuseNetwork();
     return Reflect.apply(connect, this, args);
   };
@@ -96,7 +97,8 @@ export function guardVariables({ refuse }: Refusals): void {
 export function watchLateCalls({ noteMistake }: Refusals, allowed: URL): () => Promise<void> {
   const open = new Set<ClientRequest>();
   subscribe('http.client.request.created', (message) => {
-    const { request }: { readonly request: ClientRequest } = Object(message);
+    // Node.js documents this channel's message, but does not type it.
+    const { request } = message as { readonly request: ClientRequest };
     if (request.path === allowed.pathname) open.add(request.once('close', () => open.delete(request)));
   });
   // An SDK client reads its configuration files before its first request.

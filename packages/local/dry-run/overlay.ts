@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ItemChange } from '../../../cli/base/dry-run-protocol.ts';
 import { fromWire, type WireItem } from '../../../lambda/adapters/dynamodb/wire-item.ts';
+import { fieldsOf } from '../../../lambda/core/unknown-value.ts';
 import { oneLine } from '../../../lambda/core/user-error.ts';
 import { describeDynamoDbError } from '../gateway/protocols/dynamodb.ts';
 import type { ServiceResponse } from '../gateway/protocols/gateway-service.ts';
@@ -43,7 +44,7 @@ export function createOverlay(options: OverlayOptions): Overlay {
     async serve(headers, body, client) {
       const action = String(headers['x-amz-target']).replace(/^.*\./, '');
       try {
-        await prepare(action, Object(readJson(body)));
+        await prepare(action, fieldsOf(readJson(body)));
       } catch (error) {
         const code = error instanceof DynamoDbError ? error.name : 'ValidationException';
         return describeDynamoDbError({ code, message: oneLine(error) });

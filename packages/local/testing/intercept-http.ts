@@ -9,7 +9,8 @@ import { beginCall, type CallFault, connectionReset, ERROR_BODY, nextTurn } from
 import { statusAt } from './fault.ts';
 
 subscribe('http.client.request.created', (message) => {
-  const { request }: { readonly request: ClientRequest } = Object(message);
+  // Node.js documents this channel's message, but does not type it.
+  const { request } = message as { readonly request: ClientRequest };
   const call = beginCall(() => ({
     method: request.method,
     // A request to a proxy has a whole URL as its path.

@@ -1,3 +1,4 @@
+import { isRecord } from '../../../../lambda/core/unknown-value.ts';
 import type { InvocationResult } from '../../functions/invocation.ts';
 
 /** An HTTP response that is ready to be sent. */
@@ -61,6 +62,3 @@ function readFunctionResponse(payload: string): FrontResponse {
 
 const lowerCaseNames = (headers: Readonly<Record<string, unknown>>): Record<string, string> =>
   Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), String(value)]));
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { decodeTextFile, describeJsonError } from '../../../../lambda/core/encoding/text-file.ts';
+import { isRecord } from '../../../../lambda/core/unknown-value.ts';
 import { oneLine, UserError } from '../../../../lambda/core/user-error.ts';
-import { isRecord } from '../../../../lambda/providers/engine/body-path.ts';
 
 /** The maximum size of the secrets file, enough for 16 secrets of the largest size that Secrets Manager allows. */
 const MAX_BYTES = 1024 * 1024;

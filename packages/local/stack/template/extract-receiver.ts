@@ -1,3 +1,4 @@
+import { fieldsOf, isObject } from '../../../../lambda/core/unknown-value.ts';
 import type { SynthesizedStack } from './assembly.ts';
 import { withLocalApi } from './local-api.ts';
 import { withLocalTableArns } from './local-tables.ts';
@@ -67,8 +68,8 @@ export function extractReceiver(
   /** Rewrites the references in a value to the logical IDs of the merged template. */
   function adopt(value: unknown, template: Template): unknown {
     if (Array.isArray(value)) return value.map((entry) => adopt(entry, template));
-    if (typeof value !== 'object' || value === null) return value;
-    const { Ref: ref, 'Fn::GetAtt': attribute, 'Fn::Sub': pattern, ...others } = Object(value);
+    if (!isObject(value)) return value;
+    const { Ref: ref, 'Fn::GetAtt': attribute, 'Fn::Sub': pattern, ...others } = value;
     if (typeof ref === 'string') {
       // An RDS database exposes its secret through an attachment, whose `Ref` is the secret's ARN.
       const target = template.resources.get(ref);
@@ -101,7 +102,7 @@ export function extractReceiver(
   function adoptPattern(pattern: unknown, template: Template): unknown {
     const [text, own] = Array.isArray(pattern) ? pattern : [pattern, {}];
     const adopted = String(text).replaceAll(/\$\{([^!}.]+)/g, (all, name: string) =>
-      name in Object(own) ? all : `\${${follow(template, name)}`,
+      name in fieldsOf(own) ? all : `\${${follow(template, name)}`,
     );
     return [adopted, adopt(own, template)];
   }

@@ -1,3 +1,4 @@
+import { fieldsOf } from '../../../../lambda/core/unknown-value.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
 import { physicalAttribute, physicalId, type StackLocation } from './physical-names.ts';
 import { stackIdOf } from './stack-id.ts';
@@ -123,7 +124,7 @@ export function createResolver(template: Template, location: StackLocation, plac
 
   function substitute(argument: unknown, where: string): string {
     const [pattern, variables] = typeof argument === 'string' ? [argument, {}] : pair(argument, 'Fn::Sub', where);
-    const own = new Map(Object.entries(Object(variables)));
+    const own = new Map(Object.entries(fieldsOf(variables)));
     return String(pattern).replaceAll(/\$\{(!?)([^}]+)\}/g, (_, literal: string, name: string) => {
       if (literal === '!') return `\${${name}}`;
       if (own.has(name)) return text(own.get(name), where);

@@ -1,3 +1,4 @@
+import { memberAt } from '../../../../../lambda/core/unknown-value.ts';
 import { appendToJournal, compact, type Entry, readJournal, rewriteJournal } from './journal.ts';
 import { createStore, type Store } from './store.ts';
 import { RETENTION_MS } from './stream.ts';
@@ -35,7 +36,7 @@ export function openPersistentStore(
     if (entry.kind === 'action') store.run(entry.action, entry.input);
     else store.table(entry.table).write(entry.key, entry.item, entry);
     if (entry.kind !== 'action' || entry.action !== 'CreateTable') continue;
-    const { TableName: name } = Object(entry.input);
+    const name = String(memberAt(entry.input, 'TableName'));
     if (entry.atMs === undefined) store.createdAtMs.delete(name);
     else store.createdAtMs.set(name, entry.atMs);
   }
