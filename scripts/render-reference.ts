@@ -3,7 +3,6 @@ import { join, resolve } from 'node:path';
 import { LOG_FIELDS, METRICS, TOTALS_ONLY } from '../lambda/contract.ts';
 import { renderApiPages } from '../packages/reference/api-pages.ts';
 import { PUBLIC_MODULES } from './package-manifest.ts';
-import { renderAdvice } from './render-advice.ts';
 import { renderCli } from './render-cli.ts';
 import { renderSettings } from './render-settings.ts';
 import { renderTags } from './render-tags.ts';
@@ -16,7 +15,6 @@ export async function renderReference(): Promise<ReadonlyMap<string, string>> {
   const api = await renderApiPages(root, PUBLIC_MODULES);
   return new Map([
     ...[...api].map(([file, text]) => [`docs/reference/api/${file}`, text] as const),
-    ['docs/reference/advice.md', renderAdvice()],
     ['docs/reference/cli.md', renderCli()],
     ['docs/reference/metrics.md', renderMetrics()],
     ['docs/reference/settings.md', renderSettings()],
