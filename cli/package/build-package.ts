@@ -1,6 +1,8 @@
 /**
  * Turns a synthesized stack into files that deploy without the CDK. The template is rewritten after synthesis, so the
  * app needs no change and every logical ID is that of `cdk deploy`.
+ *
+ * The CDK's asset publishing library is not used, because it needs AWS credentials.
  */
 import { createHash } from 'node:crypto';
 import { extname } from 'node:path';
@@ -96,7 +98,11 @@ export function buildPackage(stack: AppStack): Package {
   const files = new Map<string, Uint8Array>();
   const names = new Map<FileAsset, string>();
 
-  /** Names a file by its content. With a fixed name, Terraform would see the same URL, and leave the stack as it is. */
+  /**
+   * Names a file by its content. With a fixed name, Terraform would see the same URL, and leave the stack as it is.
+   *
+   * The CDK's asset hash is not used, because an app can set its own, so two different files could share a name.
+   */
   function add(bytes: Uint8Array, extension: string): string {
     const name = createHash('sha256').update(bytes).digest('hex') + extension;
     files.set(name, bytes);

@@ -2,7 +2,8 @@
  * The protocol between `oncehook doctor --deep` and the functions.
  *
  * Synthetic events are created only by invoking a function directly, which IAM authenticates. No HTTP request creates one,
- * so knowing a provider's secret does not help.
+ * so knowing a provider's secret does not help. They are not authenticated by a signature, because some presets'
+ * secrets are public keys or IDs.
  */
 
 /** The source of synthetic events. No user's source can have this name, because of its colon. */

@@ -117,6 +117,9 @@ async function contentOf(event: InboundEvent, { signature, provider }: Route): P
 /**
  * Removes or resets the headers that mark a delivery as a retry. The provider's retries were attempts to reach
  * Oncehook, and a route that skips retries would lose an event that it never applied.
+ *
+ * The counters of Twitch and Bitbucket are reset, because every real delivery has them, and some routes always parse
+ * them.
  */
 const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider']): Headers =>
   Object.fromEntries(

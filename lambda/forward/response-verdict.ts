@@ -23,6 +23,8 @@ export function verdictOf(
   const mark = markOf(response);
   const isUnmarkedSuccess = isDelivered(response) && mark === undefined && firewallOf(response) === undefined;
   // The route may or may not have run. A retry could apply the event twice, and marking it as processed could lose it.
+  // An unwrapped route would apply the event on every retry. A redriven request can reach such a route again, so every
+  // response is checked.
   if (isUnmarkedSuccess && call.exactlyOnce) {
     const error = { name: 'Unconfirmed', message: explainUnconfirmed(status, call) };
     return { kind: 'park', reason: 'unconfirmed', error };

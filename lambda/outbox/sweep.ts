@@ -5,6 +5,7 @@
  * The outbox table is the only source of truth for unsent messages. It is normally almost empty, so the sweep scans all
  * of it. A row that cannot be sent gets a later due time or is marked as stuck, so it does not block the next run. A
  * run that runs out of time has settled every row that it reached, and the next one starts a minute later.
+ * An index of due messages would avoid the scan, but cost a write for each message.
  */
 
 import type { OutboxRow, PendingMessage } from '../core/outbox/outbox-row.ts';

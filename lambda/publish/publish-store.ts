@@ -4,6 +4,9 @@
  *
  * A target gets a second copy if its response is lost, or if the function crashes before it records the step. That copy
  * has the same key. A target cannot check the claim token or a sequence, so `order` works as it does for `forward`.
+ *
+ * Publishing is not an ordinary handler with steps. Such a step's key survives a replay, so readers would drop the
+ * replay, and `order` would be checked only after the send.
  */
 import { summarise } from '../core/failure.ts';
 import { Permanent } from '../core/handler/handler-errors.ts';

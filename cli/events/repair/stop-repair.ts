@@ -1,4 +1,8 @@
-/** `events repair --stop` and `--resume`. `lambda/process/check-repair.ts` describes how the worker obeys the switch. */
+/**
+ * `events repair --stop` and `--resume`. `lambda/process/check-repair.ts` describes how the worker obeys the switch.
+ *
+ * The CLI cannot park each repair instead. A queued one has no inbox row, and the CLI cannot take it from its queue.
+ */
 import { forTenant, splitTenant, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../../lambda/core/repair.ts';
 import { toIso } from '../../../lambda/core/time.ts';

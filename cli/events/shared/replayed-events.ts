@@ -1,6 +1,9 @@
 /**
  * A replayed event no longer matches the application that went wrong, and must not: its replay may have corrected the
  * data. This finds the filters that select such events again, by the time of their replays.
+ *
+ * If they were listed under their old release, a script that passes the list to `replay` or `repair` would apply them
+ * twice. Even a replay that wrote nothing is not repaired automatically, because another may have corrected its item.
  */
 import { MAX_KEYS_AT_ONCE } from '../../../lambda/core/inbox/inbox-record.ts';
 import { isRepairSource } from '../../../lambda/core/repair.ts';

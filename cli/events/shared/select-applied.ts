@@ -3,6 +3,8 @@
  *
  * An event that is applied again has a new release and a new time, so it no longer matches. That is what makes a replay
  * safe to repeat, and why neither command selects by the time of receipt alone.
+ *
+ * Scanning the inbox for a release's first event would be faster, but would omit events that have outlived their rows.
  */
 import { matchesApplication } from '../../../lambda/core/inbox/application.ts';
 import type { InboxRecord } from '../../../lambda/core/inbox/inbox-record.ts';

@@ -10,6 +10,8 @@
  *   dead letter for an event that is still being retried. Redriving it is safe, because the inbox deduplicates it.
  * - If the command is interrupted before it updates history, the event is parked. The worker updates history when it
  *   next receives the event's original queue message.
+ *
+ * Parking does not claim the row, because a crash of the CLI would then count as a crashed attempt.
  */
 import { withExpiry } from '../../../lambda/core/history/history-record.ts';
 import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';

@@ -72,6 +72,7 @@ export function createBuses(client: Pick<EventBridgeClient, 'send'>, clock: Pick
     if (tenant !== undefined) Resources.push(`oncehook:tenant:${tenant}`);
     const bytes = [Source, DetailType, Detail, ...Resources].reduce((sum, text) => sum + Buffer.byteLength(text), 0);
     if (bytes > MAX_ENTRY_BYTES) return tooLarge(bytes, MAX_ENTRY_BYTES);
+    // Rules match on the type, so a shortened one would silently match none.
     if ([...DetailType].length > MAX_TYPE_CHARACTERS)
       return { kind: 'refused', reason: `a bus accepts a type of at most ${MAX_TYPE_CHARACTERS} characters` };
     const problem = await check(arn);

@@ -62,7 +62,11 @@ export interface HistoryRecord {
   /** For an ignored event: the end of the dedup window in force at its receipt. Absent if that was `forever`. */
   readonly backfillUntil?: EpochMs | undefined;
   readonly parkReason?: ParkReason | undefined;
-  /** The provider's time for the event. It is recorded only if the event expired, to show why. */
+  /**
+   * The provider's time for the event. It is recorded only if the event expired, to show why.
+   *
+   * Reading it from the payload instead would make a list of events need the permission to read payloads.
+   */
   readonly occurredAt?: EpochMs | undefined;
   readonly redrivenAt?: EpochMs | undefined;
   /** Written after the message of a repair or replay was sent. `clearedAt` is the row's last clear at that time. */

@@ -31,6 +31,7 @@ export function watchDrift(): (level: Level, sql: string, isAlone: boolean) => s
   // transaction.
   const settings: { readonly name: string; readonly owner: Level | undefined }[] = [];
   return (level, sql, isAlone) => {
+    // Refusing LISTEN would fail every event of a route that starts its listener on first use.
     if (statementsOf(sql).some((statement) => /^listen\b/.test(statement))) return DRIFT.listen;
     const names = localSettingsOf(sql);
     for (const name of names) settings.push({ name, owner: isAlone ? undefined : level });

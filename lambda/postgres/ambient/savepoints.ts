@@ -14,6 +14,8 @@
  * A query costs two round trips: one for its savepoint and one for itself. The savepoints of consecutive queries are
  * left on the stack and released together, because not every driver can send a release and the next savepoint as one
  * string.
+ *
+ * The queries of a nested transaction get no savepoints, because applications rely on a caught error aborting it.
  */
 
 import { memberAt } from '../../core/unknown-value.ts';

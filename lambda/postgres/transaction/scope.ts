@@ -141,6 +141,7 @@ export function joinScope(
   scope.isTracked = isTracked;
   // A user's wrapper may call the adapter again after a failed COMMIT.
   scope.statements = createStatements((send, sql = '') => {
+    // Refusing this write would lose a rotated token every time, and not only after a rollback.
     if (currentOutside() !== undefined && statementsOf(sql).some(isWrite))
       scope.effects?.warn('changed-semantics', UNPROTECTED_WRITE_WARNING);
     return scope.effects?.watch(send, sql) ?? send();

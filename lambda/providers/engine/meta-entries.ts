@@ -1,4 +1,9 @@
-/** Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`. */
+/**
+ * Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`.
+ *
+ * WhatsApp's `contacts` are not reduced to the sender's entry. A source's `id` function reads the body, so that could
+ * change an event's ID.
+ */
 
 import { isRecord } from '../../core/unknown-value.ts';
 import { listed } from './batch.ts';
@@ -54,6 +59,7 @@ export function messagingTypes(event: unknown): readonly string[] | undefined {
 }
 
 function kindOf(value: Record<string, unknown>): string | undefined {
+  // Accepting these flags as text too would change an event's type, which is part of its ID.
   if (valueAt(value, ['message', 'is_deleted']) === true) return 'deleted';
   if (valueAt(value, ['message', 'is_echo']) === true) return 'echo';
   return ['message', 'postback', ...Object.keys(value)].find(

@@ -8,6 +8,9 @@ const MAX_TIMESTAMP_DIGITS = 15;
  * Parses a timestamp strictly: either ASCII digits with no sign, space, fraction or exponent, or a complete ISO 8601
  * date and time with its zone. `parseInt` would accept `1614265330abc` and return a number that was never signed.
  *
+ * Do not accept both seconds and milliseconds for every preset. Mailgun signs its timestamp and token without a
+ * separator, so moving digits between them would create new event IDs.
+ *
  * @returns The value in the timestamp's own unit (milliseconds for ISO 8601), or `undefined` if it is invalid.
  */
 export function parseTimestamp(unit: SignedTimestamp['unit'], text: string): number | undefined {
