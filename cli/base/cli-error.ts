@@ -5,7 +5,9 @@ type CliErrorKind =
   | 'not-granted'
   /** AWS denied a request, and attaching a policy would not help. */
   | 'blocked'
-  | 'throttled';
+  | 'throttled'
+  /** A command stopped before its first write. */
+  | 'nothing-changed';
 
 /** An error that other CLI code reacts to. That code reads `kind`, so the message can be reworded freely. */
 export class CliError extends UserError {
@@ -19,6 +21,10 @@ export class CliError extends UserError {
     this.problem = problem;
   }
 }
+
+/** The error of a step that reading and writing commands share. `readOnly` omits its assurance. */
+export const nothingChanged = (problem: string): CliError =>
+  new CliError('nothing-changed', problem, 'Nothing was changed.');
 
 /** Whether `error` is a `CliError` of one of these kinds. */
 export const hasKind = (error: unknown, ...kinds: readonly CliErrorKind[]): error is CliError =>

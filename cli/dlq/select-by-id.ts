@@ -11,6 +11,7 @@ import { consumerKey, eventOfMessage, inboxKey } from '../../lambda/core/inbox/i
 import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
+import { nothingChanged } from '../base/cli-error.ts';
 import { withoutBlankLines, withoutLineMarks } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
@@ -57,10 +58,10 @@ export async function findDeadLetters(
   const names = identities.slice(0, MOST_NAMED).map((identity) => printable(shellWord(identity)));
   const shown = [...names, ...(identities.length > MOST_NAMED ? ['…'] : [])].join(', ');
   const noun = filter.queue === 'events' ? 'event' : 'message';
-  throw new UserError(
+  throw nothingChanged(
     lacksTenant
-      ? `This ID needs its tenant. It matches: ${shown}. Use one of these IDs, or add --tenant. Nothing was changed.`
-      : `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs. Nothing was changed.`,
+      ? `This ID needs its tenant. It matches: ${shown}. Use one of these IDs, or add --tenant.`
+      : `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs.`,
   );
 }
 

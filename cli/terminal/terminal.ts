@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
-import { UserError } from '../../lambda/core/user-error.ts';
+import { nothingChanged } from '../base/cli-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { readLimited } from './read-limited.ts';
 
@@ -44,7 +44,7 @@ export const askLine = (
     const breakOff = () => {
       // End the prompt's line.
       output.write('\n');
-      reject(new UserError('Cancelled. Nothing was changed.'));
+      reject(nothingChanged('Cancelled.'));
     };
     lines.once('close', breakOff);
     // After Ctrl-Z, readline stays paused until something is written to it. Clear the line, because the user cannot see

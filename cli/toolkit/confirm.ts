@@ -1,4 +1,5 @@
 import { UserError } from '../../lambda/core/user-error.ts';
+import { nothingChanged } from '../base/cli-error.ts';
 import type { Terminal } from '../base/ports.ts';
 
 /**
@@ -9,11 +10,10 @@ import type { Terminal } from '../base/ports.ts';
  */
 export async function confirm(terminal: Terminal, question: string, isConfirmed: boolean): Promise<void> {
   if (isConfirmed) return;
-  if (!terminal.isInteractive)
-    throw new UserError(`${question} Add --yes to confirm without a terminal. Nothing was changed.`);
+  if (!terminal.isInteractive) throw nothingChanged(`${question} Add --yes to confirm without a terminal.`);
   const answer = await terminal.ask(`${question} [y/N] `);
   if (/^y(es)?$/i.test(answer.trim())) return;
-  throw new UserError('Cancelled. Nothing was changed.');
+  throw nothingChanged('Cancelled.');
 }
 
 /** The audit record of an operator action. */

@@ -1,10 +1,8 @@
 import { UserError } from '../../lambda/core/user-error.ts';
-
-const ASSURANCE = ' Nothing was changed.';
+import { hasKind } from '../base/cli-error.ts';
 
 /** Awaits a step that a read-only command shares with writing ones, and drops their assurance from its error. */
 export const readOnly = <Result>(step: Promise<Result>): Promise<Result> =>
   step.catch((error: unknown) => {
-    if (!(error instanceof UserError && error.message.endsWith(ASSURANCE))) throw error;
-    throw new UserError(error.message.slice(0, -ASSURANCE.length));
+    throw hasKind(error, 'nothing-changed') ? new UserError(error.problem) : error;
   });
