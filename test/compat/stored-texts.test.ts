@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import * as texts from '../../lambda/core/inbox/stored-texts.ts';
+
+it('keeps the words of each stored text that code reads', () => {
+  expect({ ...texts, noHandlerMessage: texts.noHandlerMessage('mail') }).toEqual({
+    ERASED_MESSAGE: 'erased',
+    WAITING_FOR_SLOT: "waiting for a slot of the topic's rateLimit",
+    noHandlerMessage: 'the consumer has no handler for the topic mail',
+    RECORDING_A_STEP: 'record a step',
+    STILL_WAITING: 'the handler was still waiting',
+    IN_STEP: 'in step',
+    RETRYABLE_COMMIT: {
+      busy: 'other transactions kept',
+      unanswered: 'the commit got no response',
+      unrecorded: 'The event was applied',
+    },
+  });
+});
