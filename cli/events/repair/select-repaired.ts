@@ -4,7 +4,7 @@
  * Each event is represented by that repair, whose record has the event's payload and names the application that it
  * corrected. So the release and the time of application are the repair's, and the event's own record may have expired.
  */
-import { matchesApplication } from '../../../lambda/core/inbox/application.ts';
+import { matchesCommit } from '../../../lambda/core/inbox/commit-record.ts';
 import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { repairNameOf } from '../../../lambda/core/repair.ts';
@@ -77,7 +77,7 @@ export async function* selectRepaired(
       const { application, steps = {} } = repair.inbox?.row ?? {};
       if (!wasApplied(repair)) return Object.keys(steps).length > 0;
       return (
-        application === undefined || matchesApplication(application, filter) || skipOfStep(repair, filter) !== undefined
+        application === undefined || matchesCommit(application, filter) || skipOfStep(repair, filter) !== undefined
       );
     });
   }

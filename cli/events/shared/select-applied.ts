@@ -6,7 +6,7 @@
  *
  * Scanning the inbox for a release's first event would be faster, but would omit events that have outlived their rows.
  */
-import { matchesApplication } from '../../../lambda/core/inbox/application.ts';
+import { matchesCommit } from '../../../lambda/core/inbox/commit-record.ts';
 import type { InboxRecord } from '../../../lambda/core/inbox/inbox-record.ts';
 import { isFinished } from '../../../lambda/core/inbox/inbox-row.ts';
 import { releasesOfSteps } from '../../../lambda/core/inbox/step-record.ts';
@@ -54,7 +54,7 @@ export const hasPayload = ({ record }: RecordedEvent): boolean =>
   record.bodyHash !== undefined && record.erased === undefined;
 
 /** @throws UserError unless the filter names a release or a whole period. */
-export function requireApplicationFilter({ release, appliedAfter, appliedBefore }: EventFilter): void {
+export function requireCommitFilter({ release, appliedAfter, appliedBefore }: EventFilter): void {
   if (release === undefined && (appliedAfter === undefined || appliedBefore === undefined)) {
     throw new UserError(
       'Select the applications that went wrong with --release, or with both --applied-after and --applied-before. Nothing was changed.',
@@ -95,7 +95,7 @@ export async function* selectApplied(
 function isSelected(event: RecordedEvent, filter: EventFilter): boolean {
   if (event.inbox === undefined) return statusOf(event) === 'archived';
   if (isBeingReplayed(event.inbox, filter) || skipOfStep(event, filter) !== undefined) return true;
-  return matchesApplication(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
+  return matchesCommit(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
 }
 
 /** Whether a finished replay has replaced an application that matches, so that the event is no longer selected. */
@@ -106,7 +106,7 @@ export function wasReplayed(event: RecordedEvent, filter: EventFilter): boolean 
   const times = history.flatMap(({ was, processedAt = '' }) =>
     was === 'processed' && processedAt !== '' ? { at: epochMs(Date.parse(processedAt)), release: undefined } : [],
   );
-  return [...clearedApplications, ...times].some((each) => matchesApplication(each, filter));
+  return [...clearedApplications, ...times].some((each) => matchesCommit(each, filter));
 }
 
 /** Whether a replay has claimed the row without finishing. The application before it stands, and may be a selected one. */

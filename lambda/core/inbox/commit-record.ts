@@ -1,7 +1,7 @@
 import type { EpochMs } from '../time.ts';
 
 /** One commit of an event's writes. A replayed event has had several. */
-export interface Application {
+export interface CommitRecord {
   /** The claim token of the attempt that marked the event as processed. */
   readonly token: string;
   /** When the writes were committed. */
@@ -13,25 +13,23 @@ export interface Application {
 }
 
 /** What a commit records about the code that made its writes. `at` is needed only if they preceded the processed mark. */
-export type Applied = Partial<Pick<Application, 'at' | 'release'>>;
+export type Applied = Partial<Pick<CommitRecord, 'at' | 'release'>>;
 
-/** Selects events by their application. Both times are inclusive. */
-export interface ApplicationFilter {
+/** Selects events by their commit. Both times are inclusive. */
+export interface CommitFilter {
   readonly release?: string | undefined;
   readonly appliedAfter?: EpochMs | undefined;
   readonly appliedBefore?: EpochMs | undefined;
 }
 
-/** An event without an application matches only an empty filter. */
-export function matchesApplication(
-  application: Pick<Application, 'at' | 'release'> | undefined,
-  { release, appliedAfter, appliedBefore }: ApplicationFilter,
+/** An event without a commit matches only an empty filter. */
+export function matchesCommit(
+  commit: Pick<CommitRecord, 'at' | 'release'> | undefined,
+  { release, appliedAfter, appliedBefore }: CommitFilter,
 ): boolean {
-  if (application === undefined) return (release ?? appliedAfter ?? appliedBefore) === undefined;
-  const { at } = application;
+  if (commit === undefined) return (release ?? appliedAfter ?? appliedBefore) === undefined;
+  const { at } = commit;
   return (
-    (release === undefined || release === application.release) &&
-    at >= (appliedAfter ?? at) &&
-    at <= (appliedBefore ?? at)
+    (release === undefined || release === commit.release) && at >= (appliedAfter ?? at) && at <= (appliedBefore ?? at)
   );
 }
