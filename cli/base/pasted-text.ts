@@ -6,7 +6,7 @@ export { residueOf };
 const PADDING = /^[\s\p{Cf}]+|[\s\p{Cf}]+$/gu;
 
 /** The text without surrounding whitespace, invisible characters and quotes. */
-export const withoutResidue = (text: string): string =>
+export const trimPasted = (text: string): string =>
   text.replace(PADDING, '').replace(QUOTED, '$1').replace(PADDING, '');
 
 /** An ID without the byte order mark and carriage return that `$(cat ids.txt)` leaves of a file from Windows. */

@@ -6,7 +6,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { requireSourceName } from '../base/known-source.ts';
-import { pastedIdAdvice, withoutResidue } from '../base/pasted-text.ts';
+import { pastedIdAdvice, trimPasted } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { createSeenValues, type SeenValues } from '../base/seen-values.ts';
 import { matchesSource, type SourceFilter, sourceFlags, splitSourceFilter } from '../base/source-filter.ts';
@@ -85,7 +85,7 @@ const matchesFilter = (
  */
 export async function* listDeadLetters(scan: DlqScan, filter: DlqFilter): AsyncIterable<readonly DeadLetter[]> {
   const { type = '' } = filter;
-  const cleaned = withoutResidue(type);
+  const cleaned = trimPasted(type);
   const fallback: DeadLetter[][] = [];
   let hasExact = false;
   for (let batch = await scan.next(); batch.length > 0; batch = await scan.next()) {

@@ -1,4 +1,4 @@
-import { withoutResidue } from '../base/pasted-text.ts';
+import { trimPasted } from '../base/pasted-text.ts';
 import { isList, listOfTypes } from '../toolkit/filter-values.ts';
 import type { EventServices } from './event-services.ts';
 import { listEvents } from './list-events.ts';
@@ -16,7 +16,7 @@ export async function resolveType(
   { source, tenant, type, from, to }: EventFilter,
   maxPages = Infinity,
 ): Promise<string | undefined> {
-  if (type === undefined || (withoutResidue(type) === type && !isList(type))) return type;
+  if (type === undefined || (trimPasted(type) === type && !isList(type))) return type;
   let cursor: string | undefined;
   for (let n = 0; n < maxPages; n += 1) {
     const page = await listEvents(services, { source, tenant, type, from, to, cursor, limit: 1 });
@@ -25,5 +25,5 @@ export async function resolveType(
     if (cursor === undefined) break;
   }
   if (cursor === undefined && isList(type)) throw listOfTypes();
-  return withoutResidue(type);
+  return trimPasted(type);
 }

@@ -2,7 +2,7 @@ import { createPublicKey } from 'node:crypto';
 import { describeClearMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { FIRST_PEM_LINE } from '../../lambda/providers/engine/secret-problems.ts';
-import { withoutResidue } from '../base/pasted-text.ts';
+import { trimPasted } from '../base/pasted-text.ts';
 import type { SourceSecretFormat } from './secret-format.ts';
 
 /** One key or certificate. The groups are its label and its base64 text. @see https://www.rfc-editor.org/rfc/rfc7468 */
@@ -47,7 +47,7 @@ export function secretFromPem(
   if (format !== undefined && format.takesPem !== true) {
     throw rejection('This is a PEM key, but a shared secret is expected');
   }
-  const value = withoutResidue(plain.replace(NAME, '').replace(/[,;]\s*$/, ''));
+  const value = trimPasted(plain.replace(NAME, '').replace(/[,;]\s*$/, ''));
   const blocks = [...value.matchAll(BLOCK)].map(([, label = '', base64 = '']) => ({ label, base64 }));
   if (blocks.length === 0 || value.replaceAll(BLOCK, '').trim() !== '') {
     throw rejection('The PEM key is not complete, or has text outside its BEGIN and END lines');

@@ -3,23 +3,23 @@ import { InvalidArgumentError } from 'commander';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { isWildcard } from '../../lambda/core/wildcard.ts';
-import { withoutResidue } from '../base/pasted-text.ts';
+import { trimPasted } from '../base/pasted-text.ts';
 
 /** Free text, such as a tag. It is kept as typed, because quotes and spaces may belong to it. */
 export function parseText(text: string): string {
-  if (withoutResidue(text) === '') throw new InvalidArgumentError('It must not be blank.');
+  if (trimPasted(text) === '') throw new InvalidArgumentError('It must not be blank.');
   return text;
 }
 
 /** Whether the text looks like several values. */
-export const isList = (text: string): boolean => /[,;\t\r\n]/.test(withoutResidue(text));
+export const isList = (text: string): boolean => /[,;\t\r\n]/.test(trimPasted(text));
 
 /** The error for a type that looks like a list and matches nothing. */
 export const listOfTypes = (): UserError => new UserError('Nothing has this type. Use one value, not a list.');
 
 /** One name, such as a source or a status, without pasted quotes and whitespace. */
 export function parseName(text: string): string {
-  const name = withoutResidue(parseText(text));
+  const name = trimPasted(parseText(text));
   if (isList(name)) throw new InvalidArgumentError('Use one value, not a list.');
   return name;
 }
@@ -27,7 +27,7 @@ export function parseName(text: string): string {
 /** An event type or a wildcard. Quotes and commas are kept, because they may belong to it. */
 export function parseType(text: string): string {
   const type = parseText(text).trim();
-  if (type.includes('*') && !isWildcard(withoutResidue(type)))
+  if (type.includes('*') && !isWildcard(trimPasted(type)))
     throw new InvalidArgumentError("Use a wildcard such as 'invoice.*'.");
   return type;
 }
@@ -40,7 +40,7 @@ const DATE_TIME =
  * default time zone is UTC.
  */
 export function parseTime(given: string): { readonly first: EpochMs; readonly last: EpochMs } {
-  const text = withoutResidue(given);
+  const text = trimPasted(given);
   // Unix seconds or milliseconds, from 2001 to 2032. Other numbers may be dates without separators.
   if (/^1\d{9}(\d{3})?$/.test(text))
     return { first: epochMs(Number(text.padEnd(13, '0'))), last: epochMs(Number(text.padEnd(13, '9'))) };

@@ -2,7 +2,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import { describeMistake, describeProblem, hasShape } from '../../lambda/providers/engine/secret-problems.ts';
-import { residueOf, withoutResidue } from '../base/pasted-text.ts';
+import { residueOf, trimPasted } from '../base/pasted-text.ts';
 import type { Terminal } from '../base/ports.ts';
 
 /** Secrets Manager's limit for one value. */
@@ -27,7 +27,7 @@ export async function readSecret(
   const line = text.replaceAll(/^(?:\s*[\r\n])?\uFEFF*|[\r\n]\s*$/g, '');
   const key = fromPem?.(line);
   if (key !== undefined) return key;
-  const unquoted = withoutResidue(line);
+  const unquoted = trimPasted(line);
   // Supabase shows its secrets with the signature version in front.
   const candidates = [line, unquoted, unquoted.replace(/^v1,(?=whsec_)/, '')];
   const secret = candidates.find((each) => format !== undefined && fits(format, each)) ?? line;
