@@ -21,7 +21,7 @@ import type { DlqScan } from './scan-messages.ts';
 import { type DlqFilter, listDeadLetters } from './select-messages.ts';
 
 /** The most IDs to list in an error message. Thousands of tenants can share one. */
-const MOST_NAMED = 20;
+const MAX_NAMED = 20;
 
 /**
  * Finds all messages that match `id`, including the spares of one event. Returns none if the search was interrupted.
@@ -55,8 +55,8 @@ export async function findDeadLetters(
     splitSourceFilter(filter).tenant === undefined &&
     bare.some((deadLetter) => tenantOfKey(deadLetter.identity) !== undefined && !hasKey(deadLetter, id));
   if (identities.length <= 1 && !lacksTenant) return bare;
-  const names = identities.slice(0, MOST_NAMED).map((identity) => printable(shellWord(identity)));
-  const shown = [...names, ...(identities.length > MOST_NAMED ? ['…'] : [])].join(', ');
+  const names = identities.slice(0, MAX_NAMED).map((identity) => printable(shellWord(identity)));
+  const shown = [...names, ...(identities.length > MAX_NAMED ? ['…'] : [])].join(', ');
   const noun = filter.queue === 'events' ? 'event' : 'message';
   throw nothingChanged(
     lacksTenant

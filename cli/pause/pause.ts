@@ -70,10 +70,10 @@ const POLL = milliseconds(500);
  * How long to wait for the mapping to change state. It exceeds the longest attempt in the emulator, and far exceeds the
  * time that Lambda takes.
  */
-const LONGEST_SWITCH = seconds(960);
+const MAX_SWITCH = seconds(960);
 
 async function switchMapping(worker: OperatorWorker, clock: Clock, wanted: 'Enabled' | 'Disabled'): Promise<void> {
-  const giveUpAt = plus(clock.now(), LONGEST_SWITCH);
+  const giveUpAt = plus(clock.now(), MAX_SWITCH);
   let isAccepted = false;
   for (let state = await worker.state(); state !== wanted; state = await worker.state()) {
     if (clock.now() > giveUpAt)

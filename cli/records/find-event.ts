@@ -75,7 +75,7 @@ export const mayHaveCompositeIds = (source: Source | undefined): boolean =>
   source?.provider.id.some((location) => isJoined(location) || 'derive' in location) ?? true;
 
 /** The most IDs to list in an error message, which keeps it readable. */
-const MOST_NAMED = 20;
+const MAX_NAMED = 20;
 
 async function findOne(
   inbox: OperatorInbox,
@@ -98,7 +98,7 @@ async function findOne(
         .map((listed) => (listed.kind === 'row' ? listed.record.row.key : listed.key))
         .filter((key) => hasIdPart(key.slice(prefix.length), part)),
     );
-    if (keys.length > MOST_NAMED) break;
+    if (keys.length > MAX_NAMED) break;
   }
   const [key] = keys;
   if (key === undefined) return undefined;
@@ -110,8 +110,8 @@ async function findOne(
 /** The error for an ID part that matches several events. */
 function severalMatches(ids: readonly string[]): UserError {
   const shown = ids
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map((id) => printable(shellWord(id)))
     .join(', ');
-  return new UserError(`Several events match: ${shown}${ids.length > MOST_NAMED ? ', …' : ''}. Pass the full ID.`);
+  return new UserError(`Several events match: ${shown}${ids.length > MAX_NAMED ? ', …' : ''}. Pass the full ID.`);
 }

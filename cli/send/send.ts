@@ -103,9 +103,9 @@ const isExpected = ({ status }: DeliveryResponse, tamper: boolean): boolean =>
   tamper ? status === 401 : status >= 200 && status < 300;
 
 /** The longest backoff, in seconds. It is short because the user is waiting. */
-const LONGEST_BACKOFF = 30;
+const MAX_BACKOFF = 30;
 
-const backoff = (again: number): DurationMs => seconds(Math.min(2 ** again, LONGEST_BACKOFF));
+const backoff = (again: number): DurationMs => seconds(Math.min(2 ** again, MAX_BACKOFF));
 
 function withQuery(url: string, query: string): string {
   const target = new URL(url);

@@ -21,7 +21,7 @@ export const laterSeconds = (asked: number, waited: DurationMs): number =>
   Math.max(asked, Math.min(Math.ceil(waited / 1000), LATER_AT_LEAST_SECONDS));
 
 /** The longest delay before a failed event is retried. */
-const LONGEST_RETRY = hours(1);
+const MAX_RETRY_DELAY = hours(1);
 
 /**
  * The delay before the next attempt after a failure.
@@ -30,4 +30,4 @@ const LONGEST_RETRY = hours(1);
  * @param base The longest delay after the first attempt.
  */
 export const retryWait = (attempt: number, base: DurationMs, random: number): DurationMs =>
-  fullJitter(Math.max(0, attempt - 1), base, LONGEST_RETRY, random);
+  fullJitter(Math.max(0, attempt - 1), base, MAX_RETRY_DELAY, random);

@@ -4,13 +4,13 @@ import { type DurationMs, type EpochMs, hours, milliseconds, seconds } from '../
 /** The upper limit of the first delay. It is long enough for a target to restart. */
 const FIRST_WAIT = seconds(10);
 
-const LONGEST_WAIT = hours(1);
+const MAX_WAIT = hours(1);
 
 /** The longest `Retry-After` that is honored, because SQS cannot hide a message for longer. */
 const MAX_RETRY_AFTER = hours(12);
 
 /**
- * The number of attempts for which a `Retry-After` above {@link LONGEST_WAIT} is honored. Without this limit, a target
+ * The number of attempts for which a `Retry-After` above {@link MAX_WAIT} is honored. Without this limit, a target
  * could delay a message until SQS deleted it after 14 days.
  */
 const LONG_DELAY_ATTEMPTS = 6;
@@ -24,9 +24,9 @@ const LONG_DELAY_ATTEMPTS = 6;
  * @param random From 0 to below 1.
  */
 export function waitBeforeNext(attempt: number, asked: DurationMs | undefined, random: number): DurationMs {
-  const backOff = fullJitter(attempt - 1, FIRST_WAIT, LONGEST_WAIT, random);
+  const backOff = fullJitter(attempt - 1, FIRST_WAIT, MAX_WAIT, random);
   if (asked === undefined) return backOff;
-  const honored = Math.min(asked, attempt <= LONG_DELAY_ATTEMPTS ? MAX_RETRY_AFTER : LONGEST_WAIT);
+  const honored = Math.min(asked, attempt <= LONG_DELAY_ATTEMPTS ? MAX_RETRY_AFTER : MAX_WAIT);
   return milliseconds(Math.max(backOff, honored));
 }
 

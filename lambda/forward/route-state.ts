@@ -24,7 +24,7 @@ const SKIP_SECONDS = 10;
  * A route that keeps timing out is skipped for one timeout for each in a row, up to this many. A hanging route then
  * holds a worker for a quarter of the time.
  */
-const MOST_SKIPPED_TIMEOUTS = 3;
+const MAX_SKIPPED_TIMEOUTS = 3;
 
 /** The state of one route. */
 export interface RouteState {
@@ -71,7 +71,7 @@ function createRouteState(): RouteState {
     },
     countTimeout(response, timeout) {
       timeouts = response.kind === 'no-answer' && response.reason === 'TIMEOUT' ? timeouts + 1 : 0;
-      hangSkip = milliseconds(timeouts < 2 ? 0 : Math.min(timeouts, MOST_SKIPPED_TIMEOUTS) * timeout);
+      hangSkip = milliseconds(timeouts < 2 ? 0 : Math.min(timeouts, MAX_SKIPPED_TIMEOUTS) * timeout);
     },
     hangSkip: () => hangSkip,
     async prove(now, probe) {

@@ -76,11 +76,10 @@ const byCommit = (one: PendingMessage, other: PendingMessage): number =>
   one.createdAt - other.createdAt || numberOfMessage(one.id) - numberOfMessage(other.id);
 
 const FIRST_WAIT = seconds(5);
-const LONGEST_WAIT = hours(1);
+const MAX_WAIT = hours(1);
 
 /** The delay after this many failed sends. It doubles, up to an hour. */
-const waitAfter = (attempts: number): DurationMs =>
-  milliseconds(Math.min(LONGEST_WAIT, FIRST_WAIT * 2 ** (attempts - 1)));
+const waitAfter = (attempts: number): DurationMs => milliseconds(Math.min(MAX_WAIT, FIRST_WAIT * 2 ** (attempts - 1)));
 
 /** @returns The time of the message's retry, if it has one. */
 async function settle(deps: SendDeps, message: PendingMessage, result: SendResult): Promise<EpochMs | undefined> {

@@ -13,7 +13,7 @@ import { type CodeVerdict, runAsyncVerifier } from './verify-async.ts';
 /**
  * The most certificates or keys that one verification may fetch: one for each of two secrets, and one spare for each.
  */
-const MOST_DOCUMENTS = 4;
+const MAX_DOCUMENTS = 4;
 
 export async function verifyByCode(
   documents: ProviderDocuments,
@@ -36,7 +36,7 @@ export async function verifyByCode(
   };
   if (scheme.verifyAsync !== undefined)
     return runAsyncVerifier(scheme.verifyAsync, { ...input, signal: invocation.signal });
-  while (fetched.size < MOST_DOCUMENTS) {
+  while (fetched.size < MAX_DOCUMENTS) {
     const verdict = scheme.verify({ ...input, documentOf: ({ name }) => fetched.get(name) });
     if (verdict.kind === 'verified' && last !== undefined) await documents.keep(last);
     if (verdict.kind !== 'document-needed') return verdict;

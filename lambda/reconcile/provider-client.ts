@@ -43,7 +43,7 @@ export interface ProviderTransport {
 const MAX_TRIES = 5;
 
 /** The longest wait for a rate limit. If the provider asks for a longer one, the run fails. */
-const LONGEST_WAIT = seconds(120);
+const MAX_WAIT = seconds(120);
 
 type HttpResponse = Extract<HttpResult, { kind: 'answered' }>;
 
@@ -102,7 +102,7 @@ export async function openProvider(
       const response = await send();
       const wait = response.kind === 'answered' ? waitOf(response, clock, n) : undefined;
       if (wait === undefined) return response;
-      if (n === MAX_TRIES || wait > LONGEST_WAIT) {
+      if (n === MAX_TRIES || wait > MAX_WAIT) {
         throw new UserError(`${api.title} rate limit reached. Try again in ${Math.ceil(wait / 1000)} s.`);
       }
       await clock.sleep(wait);

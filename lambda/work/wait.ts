@@ -29,7 +29,7 @@ import {
   afterSlotWait,
   type EarlyRetry,
   earlyRetryAfter,
-  LONGEST_HOP,
+  MAX_HOP_DELAY,
   type Slot,
   type WaitState,
   withHop,
@@ -65,7 +65,7 @@ export async function hide(deps: WaitDeps, message: QueueMessage, delay: Duratio
 export function waitUntil(deps: WaitDeps, received: Received, until: EpochMs): Promise<MessageOutcome> {
   const { message, envelope } = received;
   const now = deps.clock.now();
-  const isFirst = envelope.wait.hop === undefined || between(message.sentAt ?? now, now) > LONGEST_HOP + HELD_UP;
+  const isFirst = envelope.wait.hop === undefined || between(message.sentAt ?? now, now) > MAX_HOP_DELAY + HELD_UP;
   return hop(deps, received, envelope.wait, { until, receives: receivesBefore(received), isFirst });
 }
 
@@ -131,7 +131,7 @@ export async function endMessage(
     case 'failed': {
       const { nextAttemptAt } = outcome;
       const delay = delayAfter(outcome);
-      if (nextAttemptAt === undefined || (delay <= LONGEST_HOP && !mustChange)) return hide(deps, message, delay);
+      if (nextAttemptAt === undefined || (delay <= MAX_HOP_DELAY && !mustChange)) return hide(deps, message, delay);
       return hopUntil(nextAttemptAt, isEarly ? undefined : earlyRetryAfter(outcome, deps.clock.now()));
     }
     case 'in-progress':
@@ -166,8 +166,8 @@ async function hop(
   const { message } = received;
   const left = (): DurationMs => milliseconds(Math.max(0, between(deps.clock.now(), until)));
   // The share is uniform. `testReceiver` always draws 0.5, which gives the whole hop.
-  const share = isFirst && left() > LONGEST_HOP ? 1 - Math.abs(2 * deps.chance.random() - 1) : 1;
-  const delay = milliseconds(Math.min(left(), Math.ceil(share * LONGEST_HOP)));
+  const share = isFirst && left() > MAX_HOP_DELAY ? 1 - Math.abs(2 * deps.chance.random() - 1) : 1;
+  const delay = milliseconds(Math.min(left(), Math.ceil(share * MAX_HOP_DELAY)));
   const isSent = await resend(deps, received, withHop(wait, message, receives), delay);
   return isSent ? 'done' : hide(deps, message, left());
 }

@@ -3,7 +3,7 @@ import { aStack } from '../support/stack/a-stack.ts';
 import { queue, resourcesOfType } from '../support/stack/template.ts';
 
 const FOURTEEN_DAYS_IN_SECONDS = 1_209_600;
-const LONGEST_WAIT_SECONDS = 3600;
+const MAX_WAIT_SECONDS = 3600;
 
 const { template } = aStack();
 
@@ -69,7 +69,7 @@ describe("the events queue's redrive policy", () => {
     'moves a message to the DLQ within half of its retention, with a worker timeout of %i s',
     (workTimeoutSeconds) => {
       const { Properties } = queue(aStack({ context: { workTimeoutSeconds } }).template, 'RetriesQueuesQueue');
-      const longestWait = Math.max(LONGEST_WAIT_SECONDS, Properties.VisibilityTimeout);
+      const longestWait = Math.max(MAX_WAIT_SECONDS, Properties.VisibilityTimeout);
 
       expect(Properties.RedrivePolicy.maxReceiveCount * longestWait).toBeLessThan(FOURTEEN_DAYS_IN_SECONDS / 2);
     },

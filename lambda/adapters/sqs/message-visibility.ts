@@ -1,6 +1,6 @@
 import { ChangeMessageVisibilityCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import type { Telemetry } from '../../core/ports.ts';
-import { LONGEST_HIDDEN, type QueueMessage } from '../../core/queue/queue-message.ts';
+import { MAX_HIDDEN, type QueueMessage } from '../../core/queue/queue-message.ts';
 import type { DurationMs } from '../../core/time.ts';
 
 export type MessageVisibility = ReturnType<typeof createMessageVisibility>;
@@ -21,7 +21,7 @@ export const createMessageVisibility = (
         new ChangeMessageVisibilityCommand({
           QueueUrl: url,
           ReceiptHandle: message.receipt,
-          VisibilityTimeout: Math.max(0, Math.ceil(Math.min(duration, LONGEST_HIDDEN) / 1000)),
+          VisibilityTimeout: Math.max(0, Math.ceil(Math.min(duration, MAX_HIDDEN) / 1000)),
         }),
       );
     } catch (error) {

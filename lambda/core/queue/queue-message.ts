@@ -6,7 +6,7 @@ import { type DurationMs, type EpochMs, seconds } from '../time.ts';
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ChangeMessageVisibility.html
  */
-export const LONGEST_HIDDEN: DurationMs = seconds(12 * 3600 - 900);
+export const MAX_HIDDEN: DurationMs = seconds(12 * 3600 - 900);
 
 /** An SQS message as a Lambda function receives it. */
 export interface QueueMessage {

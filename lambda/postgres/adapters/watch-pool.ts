@@ -1,7 +1,7 @@
 import { fieldsOf, isObject, memberAt } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
-import { LONGEST_CONNECT_MS } from '../transaction/availability.ts';
+import { MAX_CONNECT_MS } from '../transaction/availability.ts';
 import { currentOutside, handlerScope, ownScope, runAs, type Scope } from '../transaction/scope.ts';
 import { intercept, isFirstWatch } from './intercept.ts';
 import { connectOutside, type PooledClient, sendOutside } from './outside-query.ts';
@@ -90,7 +90,7 @@ export function watchPool(pool: unknown): boolean {
 function withConnectTimeout(pool: object, connect: () => unknown): unknown {
   const options: { max?: number; connectionTimeoutMillis?: number | undefined } = fieldsOf(memberAt(pool, 'options'));
   const configured = options.connectionTimeoutMillis;
-  if (memberAt(pool, 'totalCount') !== options.max) options.connectionTimeoutMillis ||= LONGEST_CONNECT_MS;
+  if (memberAt(pool, 'totalCount') !== options.max) options.connectionTimeoutMillis ||= MAX_CONNECT_MS;
   try {
     return connect();
   } finally {

@@ -18,7 +18,7 @@ const FIRST_LIMIT_MS = 2000;
 const RETRY_LIMIT_MS = 5000;
 
 /** The limit for a database that has proved to be slow. */
-export const LONGEST_CONNECT_MS = 30_000;
+export const MAX_CONNECT_MS = 30_000;
 
 /**
  * How long a failing database is skipped. This is about as long as a postponed event waits for its first retry, so it
@@ -75,7 +75,7 @@ export function createAvailability(): Availability {
       let ownLimitMs = limitMs;
       const timer = setInterval(() => {
         waitedMs = open > 0 || seenBegins !== begins ? 0 : waitedMs + TICK_MS;
-        if (limitMs === LONGEST_CONNECT_MS) ownLimitMs = limitMs;
+        if (limitMs === MAX_CONNECT_MS) ownLimitMs = limitMs;
         seenBegins = begins;
         if (waitedMs >= ownLimitMs) onTimeout();
       }, TICK_MS);
@@ -84,8 +84,8 @@ export function createAvailability(): Availability {
           clearInterval(timer);
           breaker.reset();
           failures = 0;
-          const neededMs = state === 'ended' ? LONGEST_CONNECT_MS : 2 * waitedMs;
-          limitMs = Math.min(LONGEST_CONNECT_MS, Math.max(FIRST_LIMIT_MS, neededMs));
+          const neededMs = state === 'ended' ? MAX_CONNECT_MS : 2 * waitedMs;
+          limitMs = Math.min(MAX_CONNECT_MS, Math.max(FIRST_LIMIT_MS, neededMs));
           if (state !== 'waiting') return;
           state = 'open';
           open += 1;

@@ -35,7 +35,7 @@ export interface BatchDeps {
 
 type Limits = Pick<StreamMappingSpec, 'bisectsOnError' | 'reportsItemFailures' | 'maxRetries' | 'maxAgeMs'>;
 
-const LONGEST_WAIT_MS = 5000;
+const MAX_WAIT_MS = 5000;
 
 /**
  * DynamoDB Local truncates record times to the minute. This margin prevents a record from being discarded too early.
@@ -109,7 +109,7 @@ export async function deliverBatch(
       pass(batch, batch.length, deps);
       return;
     }
-    await deps.wait(Math.min(LONGEST_WAIT_MS, deps.firstWaitMs * 2 ** Math.min(waits, 10)));
+    await deps.wait(Math.min(MAX_WAIT_MS, deps.firstWaitMs * 2 ** Math.min(waits, 10)));
     waits += 1;
   }
 }

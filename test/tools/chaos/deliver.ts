@@ -37,7 +37,7 @@ interface Sending extends DeliverOptions {
 }
 
 /** The longest wait between retries. A real provider's backoff of hours is scaled down for the run. */
-const LONGEST_PAUSE_MS = 1500;
+const MAX_PAUSE_MS = 1500;
 const RESPONSE_TIMEOUT_MS = 15_000;
 
 export const createTally = (): Tally => ({
@@ -85,7 +85,7 @@ function createSemaphore(atOnce: number): () => Promise<() => void> {
 async function sendAgain(event: PlannedEvent, n: number, tally: Tally, options: Sending): Promise<void> {
   const giveUpAt = Date.now() + options.patienceMs;
   for (let tries = 1; Date.now() < giveUpAt; tries += 1) {
-    const pause = Math.min(LONGEST_PAUSE_MS, 150 * 2 ** tries) * (0.5 + options.chance.of('pause', n, tries) / 2);
+    const pause = Math.min(MAX_PAUSE_MS, 150 * 2 ** tries) * (0.5 + options.chance.of('pause', n, tries) / 2);
     await sleep(pause, undefined, { signal: options.signal }).catch(() => undefined);
     if (options.signal.aborted) return;
     tally.retries += 1;

@@ -25,8 +25,8 @@ const DISRUPTIONS: readonly Disruption[] = [
 ];
 
 /** The longest gap between two disruptions, and the longest pause of a poller. */
-const LONGEST_LULL_MS = 250;
-const LONGEST_ABSENCE_MS = 600;
+const MAX_LULL_MS = 250;
+const MAX_ABSENCE_MS = 600;
 
 export interface PlannedDisruption {
   readonly disruption: Disruption;
@@ -38,8 +38,8 @@ export interface PlannedDisruption {
 export const planDisruptions = (chance: Chance): readonly PlannedDisruption[] =>
   chance.shuffle(DISRUPTIONS, 'blows').map((disruption, n) => ({
     disruption,
-    afterMs: chance.between(0, LONGEST_LULL_MS, 'lull', n),
-    forMs: chance.between(0, LONGEST_ABSENCE_MS, 'absence', n),
+    afterMs: chance.between(0, MAX_LULL_MS, 'lull', n),
+    forMs: chance.between(0, MAX_ABSENCE_MS, 'absence', n),
   }));
 
 /** Applies a disruption, and resolves when the affected component is available again. */

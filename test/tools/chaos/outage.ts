@@ -27,7 +27,7 @@ export function startSweeping(aws: LocalAws): () => Promise<void> {
 }
 
 /** The maximum number of sweep intervals by which an outage is extended. */
-const MOST_SWEEPS = 20;
+const MAX_SWEEPS = 20;
 
 /** Pauses the stream for the outage, extended until the sweep has sent a message, and then resumes it. */
 export async function stopStream(
@@ -40,7 +40,7 @@ export async function stopStream(
   if (signal.aborted) return;
   await aws.mappings.pause('dispatch');
   await sleep(forMs, undefined, { signal }).catch(() => undefined);
-  for (let n = 0; n < MOST_SWEEPS && !hasSwept() && !signal.aborted; n += 1) {
+  for (let n = 0; n < MAX_SWEEPS && !hasSwept() && !signal.aborted; n += 1) {
     await sleep(SWEEP_EVERY_MS, undefined, { signal }).catch(() => undefined);
   }
   aws.mappings.resume('dispatch');

@@ -72,7 +72,7 @@ const MAX_DELIVERIES = 6;
 /** Slow events get fewer duplicates, because each duplicate repeats the delay. */
 const MAX_SLOW_DELIVERIES = 2;
 const ACCOUNTS_A_SOURCE = 15;
-const MOST_FAILURES = 3;
+const MAX_FAILURES = 3;
 const ID_PREFIXES: Readonly<Record<DemoSource, string>> = { stripe: 'evt', github: 'push', bazaar: 'slip' };
 const SOURCES: readonly DemoSource[] = ['stripe', 'github', 'bazaar'];
 
@@ -159,7 +159,7 @@ function failuresOf(chance: Chance, n: number, { crash, zombie, hopeless, refuse
   if (hopeless === true) return ALWAYS;
   if (crash !== undefined) return NEEDS_FAILURE.includes(crash) ? 1 : 0;
   if (zombie === true || refused === true) return 0;
-  return chance.of('fails', n) < 0.15 ? chance.between(1, MOST_FAILURES, 'failures', n) : 0;
+  return chance.of('fails', n) < 0.15 ? chance.between(1, MAX_FAILURES, 'failures', n) : 0;
 }
 
 const accountOf = (source: DemoSource, n: number): string =>

@@ -67,10 +67,10 @@ export type Choose = (count: number, name: () => string, moment: () => Moment) =
 const AFTER_THE_END_MS = 2000;
 
 /** The maximum number of actors that may start while a frozen actor or late request is still pending. */
-const MOST_SUCCESSORS = 3;
+const MAX_SUCCESSORS = 3;
 
 /** More automatic actions than any terminating history needs. */
-const MOST_CUES = 300;
+const MAX_CUES = 300;
 
 export function createPlay(setting: Setting, choose: Choose, say?: (line: string) => void) {
   const world: World = { state: setting.begin };
@@ -194,7 +194,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     }
     // If only previously frozen actors and late requests remain, automatic actions may also run before them.
     const isWaiting = able.length + late.length > 0 && able.every(({ frozenUntil }) => frozenUntil > 0);
-    const cue = isWaiting && successors < MOST_SUCCESSORS ? setting.cue(world) : undefined;
+    const cue = isWaiting && successors < MAX_SUCCESSORS ? setting.cue(world) : undefined;
     const options = able.length + late.length + (cue === undefined ? 0 : 1);
     const chosen = options === 0 ? undefined : decide(options);
     if (chosen === undefined) return false;
@@ -235,7 +235,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
       for (let cues = 0; problems.length === 0; cues += 1) {
         const cue = setting.cue(world);
         if (cue === undefined) return;
-        if (cues === MOST_CUES) problems.push('I4: the history does not terminate');
+        if (cues === MAX_CUES) problems.push('I4: the history does not terminate');
         const actor = enter(cue);
         while (actor.phase !== 'over' && problems.length === 0) await move(actor);
       }

@@ -26,7 +26,7 @@ const {
 }: typeof import('../../tools/model-check/scenarios.ts') = require('../../tools/model-check/scenarios.ts');
 
 /** The maximum number of histories to run per scenario. `npm run schedules` runs them all. */
-const MOST_PLAYED = 800;
+const MAX_PLAYED = 800;
 
 const { stackTraceLimit } = Error;
 
@@ -43,7 +43,7 @@ describe('the model checker', () => {
   it.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))(
     'finds no violation in the scenario: %s',
     async (_name, scenario) => {
-      const { found, histories } = await explore(scenario, { most: MOST_PLAYED });
+      const { found, histories } = await explore(scenario, { most: MAX_PLAYED });
 
       expect(found).toBeUndefined();
       sum += histories;

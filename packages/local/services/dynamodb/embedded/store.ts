@@ -48,7 +48,7 @@ export interface Store {
  * DynamoDB does not delete an item whose TTL is more than five years in the past.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/time-to-live-ttl-before-you-start.html
  */
-const LONGEST_PAST_SECONDS = 5 * 365 * 24 * 60 * 60;
+const MAX_PAST_SECONDS = 5 * 365 * 24 * 60 * 60;
 
 /**
  * Creates an in-memory DynamoDB. It evaluates expressions as the service does, with the same errors and limits, and the
@@ -147,7 +147,7 @@ export function createStore({ now = Date.now, onChange = () => {} }: StoreOption
         const table = findTable(tables, name);
         for (const [key, item] of table.rows) {
           const endsAt = Number(item[attribute]?.N ?? Number.NaN);
-          if (endsAt > nowSeconds || !(endsAt > nowSeconds - LONGEST_PAST_SECONDS)) continue;
+          if (endsAt > nowSeconds || !(endsAt > nowSeconds - MAX_PAST_SECONDS)) continue;
           table.write(key, undefined, { isExpiry: true });
         }
       }
