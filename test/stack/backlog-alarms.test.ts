@@ -6,7 +6,7 @@ import { defineSources, hmac } from '../../lambda/oncehook.ts';
 import type { Metric, MetricValue } from '../../packages/local/services/monitoring/metric.ts';
 import { measureQueue } from '../../packages/local/services/sqs/queue-metrics.ts';
 import { firesAt, resolvedAlarms } from '../support/alarm-over-time.ts';
-import { aHistory, HISTORY_QUEUE } from '../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE } from '../support/history/test-system.ts';
 import { createReceiver, DEAD_LETTERS, EVENTS, type Receiver } from '../support/receiver.ts';
 import { valuesIn } from '../support/shown-metrics.ts';
 import { aStack } from '../support/stack/a-stack.ts';
@@ -68,7 +68,7 @@ function watch({ clock, queues }: Pick<Receiver, 'clock' | 'queues'>) {
 
 describe('EventsDlqAge', () => {
   it('fires after a week, although the DLQ was listed three times, and clears once it is empty', async () => {
-    const h = await aHistory({ isOff: true });
+    const h = await createTestSystem({ isOff: true });
     const { pass, fires } = watch(h);
     await h.deliver('e1', 'broken');
     for (let n = 0; n < 3; n += 1) h.queues.receive(DEAD_LETTERS, 0);
@@ -85,7 +85,7 @@ describe('EventsDlqAge', () => {
 
 describe('EventsQueueRetention', () => {
   it('fires a week into a pause that began after three receives of a message', async () => {
-    const h = await aHistory({ isOff: true });
+    const h = await createTestSystem({ isOff: true });
     const { pass, fires } = watch(h);
     await h.deliver('e1', 'paid', {}, 'queued');
     for (let n = 0; n < 3; n += 1) h.queues.receive(EVENTS, 0);
@@ -97,7 +97,7 @@ describe('EventsQueueRetention', () => {
   });
 
   it('stays quiet for a queue that has messages in every hour and is drained in between', async () => {
-    const { queues, clock } = await aHistory({ isOff: true });
+    const { queues, clock } = await createTestSystem({ isOff: true });
     const { pass, fires } = watch({ queues, clock });
 
     await pass(days(8), HALF_HOUR, () => {
@@ -111,7 +111,7 @@ describe('EventsQueueRetention', () => {
 
 describe('OutboxQueueRetention', () => {
   it('fires when a message has not been read for a week, and clears once it is', async () => {
-    const { queues, clock } = await aHistory({ isOff: true });
+    const { queues, clock } = await createTestSystem({ isOff: true });
     const { pass, fires } = watch({ queues, clock });
     queues.put(QUEUES.outbox, '{}');
 
@@ -150,7 +150,7 @@ describe('EventsQueueAge', () => {
   });
 
   it('fires an hour into a pause, when the worker reports nothing', async () => {
-    const h = await aHistory({ isOff: true });
+    const h = await createTestSystem({ isOff: true });
     const { pass, fires } = watch(h);
     await h.deliver('e1', 'paid', {}, 'queued');
 
@@ -163,7 +163,7 @@ describe('EventsQueueAge', () => {
 
 describe('HistoryBacklog', () => {
   it('fires once history writes have failed for 15 minutes, and clears when they succeed', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const { pass, fires } = watch(h);
     const work = () => h.workAll(HISTORY_QUEUE);
     h.setOutage(true);
@@ -179,7 +179,7 @@ describe('HistoryBacklog', () => {
   });
 
   it('fires once a backlog has drained slowly for 15 minutes', async () => {
-    const { queues, clock } = await aHistory();
+    const { queues, clock } = await createTestSystem();
     const { pass, fires } = watch({ queues, clock });
     const ids = Array.from({ length: 40 }, () => queues.put(HISTORY_QUEUE, '{}'));
     const finishOne = () => queues.delete(HISTORY_QUEUE, ids.shift() ?? '');
@@ -191,7 +191,7 @@ describe('HistoryBacklog', () => {
   });
 
   it('fires while a throttled table accepts one of 400 retried writes a minute', async () => {
-    const { queues, clock } = await aHistory();
+    const { queues, clock } = await createTestSystem();
     const { pass, fires } = watch({ queues, clock });
     const ids = Array.from({ length: 400 }, () => queues.put(HISTORY_QUEUE, '{}'));
 
@@ -204,7 +204,7 @@ describe('HistoryBacklog', () => {
   });
 
   it('stays quiet while large batches keep passing through the history queue', async () => {
-    const { queues, clock } = await aHistory();
+    const { queues, clock } = await createTestSystem();
     const { pass, fires } = watch({ queues, clock });
 
     await pass(20 * MINUTE, MINUTE, () => {

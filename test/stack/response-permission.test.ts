@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { DynamoStage } from '../support/dynamodb-stage.ts';
 import { aForwardingHistory } from '../support/history/a-forwarding-history.ts';
-import { aHistory, isHistoryCall } from '../support/history/a-history.ts';
+import { createTestSystem, isHistoryCall } from '../support/history/test-system.ts';
 import { aStack } from '../support/stack/a-stack.ts';
 import { resourcesOfType } from '../support/stack/template.ts';
 
@@ -34,7 +34,7 @@ it("the operator policy denies showing a route's response body, and the error na
 });
 
 it('the operator policy denies showing effects, and the error names the payload policy', async () => {
-  const h = await aHistory({ effects: true });
+  const h = await createTestSystem({ effects: true });
   await h.deliver('e1');
   useOperatorPolicy(h.stage);
 

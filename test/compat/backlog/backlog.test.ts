@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeSource } from '../../../lambda/authoring/source-snapshot.ts';
 import * as api from '../../../lambda/oncehook.ts';
 import { aConsumer, addAmount } from '../../support/flows/a-consumer.ts';
-import { aHistory, HISTORY_QUEUE } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE } from '../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
 import { contentOf, groupReleases } from '../../support/releases/distinct.ts';
 import { readRecording } from '../../support/releases/releases.ts';
@@ -27,7 +27,7 @@ describe.each(groupReleases('backlog.json', contentOf))('the backlog left by $re
   /** Restores the tables, and the messages with their sent times and delays. */
   async function open() {
     const { sources, runs, failing } = createApplication(api, () => h.clock.now());
-    const h = await aHistory({ effects: true, sources });
+    const h = await createTestSystem({ effects: true, sources });
     for (const TableName of Object.keys(dump.tables)) {
       for (const Item of dump.tables[TableName]) await h.stage.client.send(new PutItemCommand({ TableName, Item }));
     }

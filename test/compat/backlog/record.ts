@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type * as History from '../../support/history/a-history.ts';
+import type * as History from '../../support/history/test-system.ts';
 import { storeOnce } from '../../support/releases/store-once.ts';
 import { replaceVitest } from '../replace-vitest.ts';
 import { encodeDump } from '../stored/scenario.ts';
@@ -18,13 +18,13 @@ assert(release !== undefined && checkout !== undefined, 'Usage: record.ts RELEAS
 
 replaceVitest();
 const load = (path: string) => import(resolve(checkout, path));
-const { aHistory, HISTORY_QUEUE }: typeof History = await load('test/support/history/a-history.ts');
+const { createTestSystem, HISTORY_QUEUE }: typeof History = await load('test/support/history/test-system.ts');
 const { EVENTS, DEAD_LETTERS } = await load('test/support/receiver.ts');
 const { encodeSource } = await load('lambda/authoring/source-snapshot.ts');
 const { aConsumer } = await load('test/support/flows/a-consumer.ts');
 
 const { sources, failing } = createApplication(await load('lambda/oncehook.ts'), () => h.clock.now());
-const h = await aHistory({ effects: true, sources });
+const h = await createTestSystem({ effects: true, sources });
 const workFor = (seconds: number) => workUntil(h, EVENTS, h.clock.now() + seconds * 1000);
 
 async function deliver(source: string, ...ids: readonly string[]): Promise<void> {

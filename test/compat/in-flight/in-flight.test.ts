@@ -3,8 +3,8 @@ import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { hours } from '../../../lambda/core/time.ts';
 import * as api from '../../../lambda/oncehook.ts';
-import { aHistory } from '../../support/history/a-history.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import type { Receiver } from '../../support/receiver.ts';
 import { contentOf, groupReleases } from '../../support/releases/distinct.ts';
 import { readRecording } from '../../support/releases/releases.ts';
@@ -79,7 +79,7 @@ describe.each(groupReleases('in-flight.json', contentOf))('the work that $releas
   });
 
   it('sends a partly published event only to the target that lacks it, with the same key', async () => {
-    const relay = await restore(await createRelay(aHistory, api), dump.relay);
+    const relay = await restore(await createRelay(createTestSystem, api), dump.relay);
 
     relay.clock.advance(hours(1));
     await relay.workAll();

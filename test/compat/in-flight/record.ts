@@ -18,7 +18,7 @@ assert(release !== undefined && checkout !== undefined, 'Usage: record.ts RELEAS
 
 replaceVitest();
 const load = (path: string) => import(resolve(checkout, path));
-const { aHistory } = await load('test/support/history/a-history.ts');
+const { createTestSystem } = await load('test/support/history/test-system.ts');
 const { aMailer } = await load('test/support/history/a-mailer.ts');
 
 const shops = await createShops(aMailer);
@@ -51,7 +51,7 @@ shops.failing.add('failing');
 for (const tenant of ['acme', 'globex']) await shops.payFor(tenant, 'failing');
 
 const api = await load('lambda/oncehook.ts');
-const relay = await createRelay(aHistory, api);
+const relay = await createRelay(createTestSystem, api);
 relay.down.add('audit');
 await relay.deliver('partly', 'paid', {}, 'relay');
 await relay.workAll();

@@ -2,8 +2,8 @@
 import type { Publication } from '../../../lambda/core/publication.ts';
 import type * as Api from '../../../lambda/oncehook.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
-import type { aHistory } from '../../support/history/a-history.ts';
 import type { aMailer } from '../../support/history/a-mailer.ts';
+import type { createTestSystem } from '../../support/history/test-system.ts';
 
 type Oncehook = Pick<typeof Api, 'defineSources' | 'hmac' | 'publish'>;
 
@@ -39,7 +39,7 @@ export async function createShops(create: typeof aMailer) {
 }
 
 /** The source `relay` publishes to two targets, except those in `down`. */
-export async function createRelay(create: typeof aHistory, api: Oncehook) {
+export async function createRelay(create: typeof createTestSystem, api: Oncehook) {
   const sent: [target: string, key: string][] = [];
   const down = new Set<string>();
   const provider = api.hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });

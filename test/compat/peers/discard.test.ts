@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import * as api from '../../../lambda/oncehook.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
 import { invocationOf, loadRuntime, partsOf } from '../../support/releases/previous-runtime.ts';
 import { createApplication, workUntil } from '../backlog/scenario.ts';
@@ -12,7 +12,7 @@ const older = loadRuntime('0.4.0');
 /** The event `e1` of a rate-limited source is parked, and `copy` has put another message for it in the queue. */
 async function aDiscardedEvent(copy: 'resend' | 'redrive', isOff = false) {
   const { sources, failing } = createApplication(api, () => 0);
-  const h = await aHistory({ sources });
+  const h = await createTestSystem({ sources });
   const resend = () => h.deliver('e1', 'paid', {}, 'paced');
   failing.add('e1');
   await resend();

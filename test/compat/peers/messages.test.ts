@@ -5,7 +5,7 @@ import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { days, hours } from '../../../lambda/core/time.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { aConsumer, addAmount, ID } from '../../support/flows/a-consumer.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { loadRuntime } from '../../support/releases/previous-runtime.ts';
 
@@ -124,7 +124,7 @@ it.each([
   ['parked', (c: Releases) => c.hold().then(c.discard)],
 ])('the 0.4.0 CLI lists a message that has had no attempt as %s', async (status, act) => {
   const c = await aMessageIn(0, act);
-  const h = await aHistory();
+  const h = await createTestSystem();
   const inbox = async () => older.createOperatorInbox({ client: c.stage.client, table: TABLES.inbox });
   const { context, printed } = h.operate();
   const openDeployment = async () => ({ ...h.deployment, inbox });

@@ -6,7 +6,7 @@ import { defineSources, hmac, onceConsumer, publish } from '../../../lambda/once
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { aPublisher } from '../../support/flows/a-publisher.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { EVENTS } from '../../support/receiver.ts';
 import { invocationOf, loadRuntime, partsOf } from '../../support/releases/previous-runtime.ts';
 
@@ -15,7 +15,7 @@ const older = loadRuntime('0.4.0');
 it('the 0.4.0 worker parks a partly published event, and a later redrive sends only the missing copy', async () => {
   const sent: [target: string, key: string][] = [];
   const down = new Set(['audit']);
-  const h = await aHistory({
+  const h = await createTestSystem({
     sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid: publish(['orders', 'audit']) } } }),
     targets: {
       checkBus: async () => undefined,
@@ -63,7 +63,7 @@ const KEYS = {
 
 it('an event and its replay are published under the keys of 0.5.0', async () => {
   const keys: string[] = [];
-  const h = await aHistory({
+  const h = await createTestSystem({
     sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid: publish('orders') } } }),
     targets: {
       checkBus: async () => undefined,

@@ -5,7 +5,7 @@ import { CONFIG, TABLES } from '../../support/config.ts';
 import { aConsumer, addAmount } from '../../support/flows/a-consumer.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aStepOfABadRelease } from '../../support/history/a-bad-release.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { EVENTS, type Receiver } from '../../support/receiver.ts';
 import { invocationOf, loadRuntime, partsOf } from '../../support/releases/previous-runtime.ts';
 import { releasesWith } from '../../support/releases/releases.ts';
@@ -14,7 +14,7 @@ import { createApplication, workUntil } from '../backlog/scenario.ts';
 /** The current worker has failed six times on the event `e1`, whose message now hops. */
 async function aHoppingEvent() {
   const { sources, failing } = createApplication(api, () => 0);
-  const h = await aHistory({ sources });
+  const h = await createTestSystem({ sources });
   failing.add('e1');
   await h.deliver('e1', 'paid', {}, 'flaky');
   await workUntil(h, EVENTS, h.clock.now() + 500_000);
@@ -48,7 +48,7 @@ describe.each(releasesWith('peers/runtime.mjs.gz'))('after a rollback to %s', (r
   });
 
   it('the previous worker applies an event at its slot', async () => {
-    const h = await aHistory({ sources: createApplication(api, () => 0).sources });
+    const h = await createTestSystem({ sources: createApplication(api, () => 0).sources });
     for (const id of ['e1', 'e2']) await h.deliver(id, 'paid', { customer: 'cus_1' }, 'paced');
     await h.workAll();
     const { slot } = JSON.parse(h.queues.messages(EVENTS)[0]?.body ?? '');

@@ -7,7 +7,7 @@ import type { Handler } from '../../../lambda/oncehook.ts';
 import { CONFIG } from '../../support/config.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { envelopeOf, type Order, tenantSources } from '../../support/flows/a-tenant-worker.ts';
-import { aHistory, HISTORY_QUEUE } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE } from '../../support/history/test-system.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
 import { EVENTS } from '../../support/receiver.ts';
@@ -33,7 +33,7 @@ async function twoReleases() {
     on: { paid: { handle, order, serialize: () => 'o7' } },
     rateLimit: { perSecond: 9, key: () => 'k' },
   };
-  const h = await aHistory({ sources: tenantSources(definition) });
+  const h = await createTestSystem({ sources: tenantSources(definition) });
   const source = { ...definition, provider: older.hmac(SHOP) };
   const work = older.createWorkFunction(CONFIG, {
     ...partsOf(h),

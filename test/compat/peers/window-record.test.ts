@@ -10,7 +10,7 @@ import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { toApiEvent } from '../../support/api-event.ts';
 import { CONFIG, TABLES } from '../../support/config.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { EVENTS } from '../../support/receiver.ts';
 import { invocationOf, loadRuntime, partsOf } from '../../support/releases/previous-runtime.ts';
@@ -20,7 +20,7 @@ const current = { createReceiveFunction, defineSources, hmac };
 const SECRET = 'whsec_test-secret-1';
 
 async function anInbox() {
-  const h = await aHistory();
+  const h = await createTestSystem();
   const applied: string[] = [];
   const paid: Handler = async ({ id }) => void applied.push(id);
   const partsFor = (release: typeof older) => ({

@@ -9,7 +9,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { PGlite } from '@electric-sql/pglite';
 import type * as Postgres from '../../../lambda/postgres.ts';
-import type * as History from '../../support/history/a-history.ts';
+import type * as History from '../../support/history/test-system.ts';
 import { storeOnce } from '../../support/releases/store-once.ts';
 import { replaceVitest } from '../replace-vitest.ts';
 import { startApplication } from './route-scenario.ts';
@@ -59,8 +59,8 @@ async function recordSql(): Promise<void> {
 }
 
 async function recordHistory(): Promise<void> {
-  const { aHistory, noise, HISTORY_QUEUE }: typeof History = await load('test/support/history/a-history.ts');
-  const h = await aHistory();
+  const { createTestSystem, noise, HISTORY_QUEUE }: typeof History = await load('test/support/history/test-system.ts');
+  const h = await createTestSystem();
   await h.deliver('processed', 'paid', { note: 'grüß 🎁' });
   await h.deliver('large', 'paid', { note: noise(40_000) });
   await h.deliver('ignored', 'new');
@@ -100,12 +100,15 @@ async function recordHistory(): Promise<void> {
 }
 
 async function recordRoutes(): Promise<void> {
-  const { aHistory }: typeof History = await load('test/support/history/a-history.ts');
+  const { createTestSystem }: typeof History = await load('test/support/history/test-system.ts');
   const entry: typeof Postgres = await load('lambda/postgres.ts');
   await using pglite = new PGlite();
   await pglite.exec(entry.schemaSql());
   await using app = await startApplication(await load('lambda/oncehook.ts'), entry, pglite);
-  const [other, h] = [await aHistory({ sources: app.sources }), await aHistory({ sources: app.sources })];
+  const [other, h] = [
+    await createTestSystem({ sources: app.sources }),
+    await createTestSystem({ sources: app.sources }),
+  ];
   // The route prunes its records by the real time.
   for (const { clock } of [other, h]) clock.advance(Date.now() - clock.now());
   h.setRelease('v1');

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { dynamoStages } from '../../support/dynamodb-stage.ts';
-import { aHistory, noise } from '../../support/history/a-history.ts';
+import { createTestSystem, noise } from '../../support/history/test-system.ts';
 
 it.each(dynamoStages)('every kind of history request works on %s', async (_, createStage) => {
-  const h = await aHistory({ stage: await createStage(), effects: true });
+  const h = await createTestSystem({ stage: await createStage(), effects: true });
   await h.deliver('applied');
   await h.deliver('ignored', 'new');
   await h.deliver('parked', 'broken', { text: noise(30_000) });

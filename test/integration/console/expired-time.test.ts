@@ -3,12 +3,12 @@ import { listen } from '../../../cli/console/server/listen.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { audit, click, expectText, launchBrowser, openPage } from '../../support/console/browser.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 
 it("lists and shows an expired event with its own time, and omits a processed event's", async () => {
   const provider = hmac({ ...SHOP, eventTime: { from: '$.at', unit: 'ms' } });
   const sources = defineSources({ timed: { provider, on: { paid: async () => {} } } });
-  const { deployment, clock, deliver } = await aHistory({ sources });
+  const { deployment, clock, deliver } = await createTestSystem({ sources });
   await deliver('old', 'paid', { at: Date.parse('2022-05-15T03:00:00Z') }, 'timed');
   await deliver('new', 'paid', { at: clock.now() }, 'timed');
   const connect = async () => ({ deployment, monitoring: undefined as never });

@@ -4,8 +4,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { epochMs, hours, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, forward, stripe } from '../../../lambda/oncehook.ts';
 import { blocksOf } from '../../support/docs/pages.ts';
-import { aHistory } from '../../support/history/a-history.ts';
 import { aStripeAccount } from '../../support/history/a-stripe-account.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { writeProject } from '../../support/postgres/guide.ts';
@@ -79,7 +79,7 @@ async function anApplication(kind: string, customers: readonly string[]) {
 async function aReceiver(url: string) {
   const sourcesFor = (exactlyOnce: boolean) =>
     defineSources({ stripe: { provider: stripe(), on: { '*': forward(url, { secret: 'app', exactlyOnce }) } } });
-  const h = await aHistory({ sources: sourcesFor(true) });
+  const h = await createTestSystem({ sources: sourcesFor(true) });
   return {
     ...h,
     send: (id: string) => h.sendSigned('stripe', { body: bodyOf(id) }).then(() => h.workAll()),

@@ -9,7 +9,7 @@ import { defineSources, forward, hmac } from '../../../lambda/oncehook.ts';
 import * as currentPostgres from '../../../lambda/postgres.ts';
 import { closeServer, listenOnLoopback } from '../../../packages/local/base/loopback-server.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { aForwardedRequest, summaryOf } from '../../support/postgres/ambient/forwarded.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
@@ -55,7 +55,7 @@ async function aDeployment(serve: Serve, exactlyOnce = true) {
   const url = `http://127.0.0.1:${await listenOnLoopback(server, 0)}/${crypto.randomUUID()}`;
   onTestFinished(() => closeServer(server));
   const on = { paid: forward(url, { secret: 'app', exactlyOnce }) };
-  const h = await aHistory({ isOff: true, sources: defineSources({ shop: { provider: hmac(SHOP), on } }) });
+  const h = await createTestSystem({ isOff: true, sources: defineSources({ shop: { provider: hmac(SHOP), on } }) });
   const work = () => Promise.all([h.workAll(), h.workAll(), h.workAll()]);
   let delivered = 0;
   return {

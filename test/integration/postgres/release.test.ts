@@ -4,7 +4,7 @@ import { hours } from '../../../lambda/core/time.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { fromPg, postgres } from '../../../lambda/postgres.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
@@ -23,7 +23,10 @@ async function anUnmarkedEvent() {
       work.emit('receipt', { amount: 10 });
     },
   });
-  const h = await aHistory({ effects: true, sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }) });
+  const h = await createTestSystem({
+    effects: true,
+    sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }),
+  });
   h.setRelease('v1');
   let committedAt: number | undefined;
   h.stage.intercept(({ name }) => {

@@ -9,7 +9,7 @@ import { defineSources, type EventRule, forward, hmac } from '../../../lambda/on
 import * as currentPostgres from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { anApplication } from '../../support/postgres/ambient/application.ts';
 import { PG } from '../../support/postgres/ambient/clients.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
@@ -80,7 +80,7 @@ const runs = async () => (await runSql(servers(), 'select from accounts')).lengt
 
 /** Creates a stack with an empty inbox, whose clock is `laterMs` ahead of the first stack's. */
 async function aStack(sources: Sources, laterMs = 0) {
-  const stack = await aHistory({ sources });
+  const stack = await createTestSystem({ sources });
   stack.clock.advance(laterMs);
   return {
     ...stack,

@@ -2,7 +2,7 @@ import { hours } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac, type Source, type SourceDefinition } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../config.ts';
 import { SHOP } from '../flows/a-receiver.ts';
-import { aHistory } from './a-history.ts';
+import { createTestSystem } from './test-system.ts';
 
 /** Adds `amount` to the account that is named after the event. */
 export const credit =
@@ -16,11 +16,11 @@ export const credit =
 type Definition = Partial<SourceDefinition<Readonly<Record<string, unknown>>>>;
 
 /** The receiver, worker and CLI with history, and a source `ledger` that the test deploys in named releases. */
-export async function aLedger(options: Parameters<typeof aHistory>[0] = {}) {
+export async function aLedger(options: Parameters<typeof createTestSystem>[0] = {}) {
   const tags = ({ body }: { readonly body: unknown }): string[] => [Object(body).customer];
   const define = (definition: Definition) =>
     defineSources({ ledger: { provider: hmac(SHOP), on: { paid: credit(1) }, tags, ...definition } });
-  const h = await aHistory({ ...options, sources: define({}) });
+  const h = await createTestSystem({ ...options, sources: define({}) });
   const deployed = (await h.deployment.sources()) as Map<string, Source>;
   return {
     ...h,

@@ -4,8 +4,8 @@ import { hours } from '../../../lambda/core/time.ts';
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
 import { CONFIG, TABLES } from '../config.ts';
 import { DEAD_LETTERS, EVENTS } from '../receiver.ts';
-import { HISTORY_QUEUE } from './a-history.ts';
 import { aMailer, mail } from './a-mailer.ts';
+import { HISTORY_QUEUE } from './test-system.ts';
 
 export const ANN = 'ann@example.com';
 export const ERASE_ANN = `events erase --payload-value ${ANN} --complete --reason request --yes`;

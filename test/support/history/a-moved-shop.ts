@@ -1,13 +1,13 @@
 import { hours, plus, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../flows/a-receiver.ts';
-import { aHistory } from './a-history.ts';
+import { createTestSystem } from './test-system.ts';
 
 export const DATED = { ...SHOP, eventTime: { from: '$.at', unit: 'ms' }, retryHorizonHours: 24 } as const;
 
 /** The source `shop`, an hour after its `parkBefore`. Every offset counts from that time. */
 export async function aMovedShop(options: object = {}, isOff = false) {
-  const h = await aHistory({ isOff });
+  const h = await createTestSystem({ isOff });
   const time = plus(h.clock.now(), -hours(1));
   const ran: string[] = [];
   const paid: Handler = async ({ id }) => void ran.push(id);

@@ -2,9 +2,9 @@ import { onTestFinished } from 'vitest';
 import { createGet, createPost } from '../../../lambda/adapters/http/request.ts';
 import { seconds } from '../../../lambda/core/time.ts';
 import { API_KEY, startProviderApi } from '../provider-api.ts';
-import type { aHistory } from './a-history.ts';
+import type { createTestSystem } from './test-system.ts';
 
-type Stack = Pick<Awaited<ReturnType<typeof aHistory>>, 'deployment' | 'operate'>;
+type Stack = Pick<Awaited<ReturnType<typeof createTestSystem>>, 'deployment' | 'operate'>;
 
 /** A mock of Stripe's API, whose endpoint is the stack's source `stripe`. */
 export async function aStripeAccount({ deployment, operate }: Stack, resend: (id: string) => Promise<unknown>) {

@@ -5,7 +5,7 @@ import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../config.ts';
 import { SHOP } from '../flows/a-receiver.ts';
 import { EVENTS } from '../receiver.ts';
-import { aHistory } from './a-history.ts';
+import { createTestSystem } from './test-system.ts';
 
 /** A stack with history whose handler fails until `route.error` is cleared. Each applied event adds 1 to its own account. */
 export async function anOutage(options: { readonly isOff?: boolean } = {}) {
@@ -31,7 +31,7 @@ export async function anOutage(options: { readonly isOff?: boolean } = {}) {
     provider: { ...app, on: { paid: handle }, onFailure: 'ask-provider' },
     secret: { ...app, history: false },
   });
-  const stack = await aHistory({ ...options, sources });
+  const stack = await createTestSystem({ ...options, sources });
   const { clock, queues, stage } = stack;
   return {
     ...stack,

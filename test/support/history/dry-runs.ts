@@ -5,9 +5,9 @@ import type { Context } from '../../../cli/toolkit/context.ts';
 import { root } from '../docs/pages.ts';
 import { HISTORY_CONFIG } from '../history-table.ts';
 import { DEAD_LETTERS, EVENTS } from '../receiver.ts';
-import { type aHistory, HISTORY_QUEUE } from './a-history.ts';
+import { type createTestSystem, HISTORY_QUEUE } from './test-system.ts';
 
-type History = Awaited<ReturnType<typeof aHistory>>;
+type History = Awaited<ReturnType<typeof createTestSystem>>;
 
 /**
  * Gives the worker the variables of effects and of these tables. Returns a function that runs `events repair --dry-run`

@@ -4,7 +4,7 @@ import { defineSources, type Handler, hmac, Permanent } from '../../../lambda/on
 import { anOperatorOfADeployment } from '../../support/cli/a-deployment.ts';
 import { anEvent } from '../../support/events.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { createProtocol } from '../../support/protocol.ts';
 
 async function aDeployment() {
@@ -22,7 +22,7 @@ it('events list shows a parked message before the 14 that were consumed', async 
   const paid: Handler<unknown> = async (_event, work) => {
     for (let n = 1; n <= 15; n += 1) work.emit(topic, { n });
   };
-  const stack = await aHistory({ sources: defineSources({ app: { provider: hmac(SHOP), on: { paid } } }) });
+  const stack = await createTestSystem({ sources: defineSources({ app: { provider: hmac(SHOP), on: { paid } } }) });
   const protocol = createProtocol(stack.stage, { clock: stack.clock });
   await stack.deliver('evt_1', 'paid', {}, 'app');
   for (let n = 1; n <= 15; n += 1) {
@@ -74,7 +74,9 @@ it.each([
   const fail: Handler = async ({ id }) => {
     throw new Permanent('m'.repeat(id === 'e1' ? 301 : 298));
   };
-  const stack = await aHistory({ sources: defineSources({ shop: { provider: hmac(SHOP), on: { '*': fail } } }) });
+  const stack = await createTestSystem({
+    sources: defineSources({ shop: { provider: hmac(SHOP), on: { '*': fail } } }),
+  });
   await stack.deliver('e1', 't'.repeat(300));
   await stack.deliver('e2', 'u'.repeat(98));
   const print = async (command: string) => (await stack.run(command)).printed.join('\n');

@@ -40,7 +40,7 @@ interface Account {
   undamaged?: Item;
 }
 
-async function aHistory(damage: Damage, random: Random) {
+async function createTestSystem(damage: Damage, random: Random) {
   const stage = await createMemoryStage();
   const accounts: Account[] = IDS.map((id) => ({ id, state: 'intact' }));
   const having = (state: Account['state']) => accounts.filter((account) => account.state === state);
@@ -177,7 +177,7 @@ describe.each(Object.entries(DAMAGES))('%s balances', (name, damage) => {
   it('are put back once if nobody else wrote them, and are otherwise kept and refused', async () => {
     const random = createRandom(`${process.env['SEED'] ?? 1} ${name}`);
     for (let n = 0; n < HISTORIES; n += 1) {
-      const history = await aHistory(damage, random);
+      const history = await createTestSystem(damage, random);
       await history.writeSome();
       await history.undoAndCheck({ apply: false });
 

@@ -14,7 +14,7 @@ import { TABLES } from '../../support/config.ts';
 import { anEvent } from '../../support/events.ts';
 import { aForwarder } from '../../support/flows/a-forwarder.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { isProbe, type Respond, startRoute } from '../../support/route-server.ts';
 
 const options = { exactlyOnce: true };
@@ -156,7 +156,7 @@ async function afterFirstAttempt(first: Respond) {
   const route = await startRoute((...call) => app.respond(...call));
   onTestFinished(route.close);
   const on = { paid: forward(route.url, { secret: 'app', ...options }) };
-  const h = await aHistory({ sources: defineSources({ shop: { provider: hmac(SHOP), on } }) });
+  const h = await createTestSystem({ sources: defineSources({ shop: { provider: hmac(SHOP), on } }) });
   const resend = async () => {
     await h.deliver('e1');
     await h.workAll();

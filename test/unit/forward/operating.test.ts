@@ -5,7 +5,7 @@ import { forward } from '../../../lambda/entry/forward.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { attemptOf, failing } from '../../support/flows/a-forwarder.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { type Respond, startRoute } from '../../support/route-server.ts';
 
 /** The receiver, worker and CLI after the first attempt to forward the event `e1`. */
@@ -15,7 +15,7 @@ async function afterFirstAttempt(respond: Respond) {
   const sources = defineSources({
     shop: { provider: hmac(SHOP), on: { paid: forward(route.url, { secret: 'app' }) } },
   });
-  const h = await aHistory({ sources });
+  const h = await createTestSystem({ sources });
   const resend = async () => {
     await h.deliver('e1');
     await h.workAll();

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { discardEvents } from '../../../cli/console/server/resolve-parked.ts';
 import { defineSources, forward, hmac, hours, type OrderRule } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory, isHistoryCall } from '../../support/history/a-history.ts';
+import { createTestSystem, isHistoryCall } from '../../support/history/test-system.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { startRoute } from '../../support/route-server.ts';
 
@@ -27,7 +27,7 @@ async function anOrderedRoute(options: Partial<OrderRule> = {}) {
     const source = { provider: hmac(SHOP), on: { paid: { handle, order, retryFor: hours(1) }, other: handle } };
     return defineSources({ a: source, b: source });
   };
-  const h = await aHistory({ sources: sourcesWith(options) });
+  const h = await createTestSystem({ sources: sourcesWith(options) });
   const send = (id: string, source = 'a', type = 'paid') => h.deliver(id, type, {}, source).then(() => h.workAll());
   const wait = async (minutes: number): Promise<void> => {
     for (let n = 0; n < minutes; n += 1) {

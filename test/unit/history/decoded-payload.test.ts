@@ -11,7 +11,7 @@ import {
 } from '../../../lambda/oncehook.ts';
 import { runAsyncVerifier } from '../../../lambda/receive/verify-async.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
-import { aHistory, HISTORY_QUEUE, noise } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE, noise } from '../../support/history/test-system.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createReceiver } from '../../support/receiver.ts';
 
@@ -50,7 +50,7 @@ async function setUp(verify = unseal) {
     later: { provider, on: { paid }, process: 'queued' },
     list: { provider: { ...provider, batch: [] }, on: { paid }, process: 'queued' },
   });
-  return { h: await aHistory({ sources }), sources, seen, state };
+  return { h: await createTestSystem({ sources }), sources, seen, state };
 }
 
 describe.each([

@@ -12,7 +12,7 @@ import { defineSources, hmac, type Source } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { anEvent } from '../../support/events.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory, HISTORY_QUEUE } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE } from '../../support/history/test-system.ts';
 
 /** The first release used `null` as this event's ID. Its current ID is the hash of its body. */
 const body = JSON.stringify({ id: 'null', type: 'new', customer: 'cus_7' });
@@ -20,7 +20,7 @@ const ID = bodyEventId(sha256Hex(body), undefined);
 
 /** Creates a row under the earlier ID, in the state that the handler of `type` leaves. */
 async function withEarlierRow(type: 'paid' | 'broken', rowBody = body) {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('template', type, {}, 'private');
   const [template] = await h.items(TABLES.inbox);
   const identity = { id: { S: 'shop#null' }, source: { S: 'shop' }, eventId: { S: 'null' } };

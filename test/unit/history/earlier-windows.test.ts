@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { WINDOWS_KEY } from '../../../lambda/contract.ts';
 import { days, hours } from '../../../lambda/core/time.ts';
-import { aHistory } from '../../support/history/a-history.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import type { Call } from '../../support/memory-dynamodb/interception.ts';
 import { sdkError } from '../../support/protocol.ts';
@@ -19,7 +19,7 @@ async function raise({ stage, clock }: Pick<Receiver, 'stage' | 'clock'>): Promi
 }
 
 async function aParkedEvent() {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', 'paid', {}, 'queued');
   await raise(h);
   await h.workAll();
@@ -55,7 +55,7 @@ it('ends a decision to process an event with the window under which it was made'
 });
 
 async function withoutRows() {
-  const h = await aHistory();
+  const h = await createTestSystem();
   for (const id of ['e1', 'e2']) await h.deliver(id, 'new', {}, 'keeping');
   await h.workAll();
   h.deploy('new');
@@ -84,7 +84,7 @@ it('dlq redrive leaves the check to the worker if the record is unreadable', asy
 });
 
 it('marks the entries of a redriven batch as expired', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliverBatch([{ id: 'e1', type: 'paid' }, { id: 'no-type' }]);
   await h.workAll();
   await raise(h);
@@ -97,7 +97,7 @@ it('marks the entries of a redriven batch as expired', async () => {
 });
 
 it('events backfill skips the events, with one read of the record', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   for (const id of ['e1', 'e2']) await h.deliver(id, 'new');
   h.deploy('new');
   await raise(h);
@@ -108,7 +108,7 @@ it('events backfill skips the events, with one read of the record', async () => 
 });
 
 it('a hold creates no row for a message that may have been consumed', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await raise(h);
   const action = { at: h.clock.now(), by: 'ada', reason: 'wrong' };
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createTelemetry } from '../../../lambda/adapters/telemetry/telemetry.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
@@ -24,7 +24,7 @@ describe.each([...sources.keys()])('an expired event of the source %s', (source)
   const written = collectWrittenLines();
 
   it('is listed and shown with its own time', async () => {
-    const h = await aHistory({ sources });
+    const h = await createTestSystem({ sources });
     await h.deliver('e1', 'paid', { at }, source);
     await h.workAll();
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 
 /** Delivers an event for each invoice to a handler whose name lacks the invoice's ID, until `correctName` is called. */
 async function skippedAsTwins(...invoices: readonly string[]) {
@@ -12,7 +12,7 @@ async function skippedAsTwins(...invoices: readonly string[]) {
     const add = { UpdateExpression: 'ADD effects :one', ExpressionAttributeValues: { ':one': 1 } };
     work.write({ Update: { TableName: TABLES.accounts, Key: { accountId: 'all' }, ...add } });
   };
-  const h = await aHistory({ sources: defineSources({ billing: { provider: hmac(SHOP), on: { paid } } }) });
+  const h = await createTestSystem({ sources: defineSources({ billing: { provider: hmac(SHOP), on: { paid } } }) });
   for (const [n, invoice] of invoices.entries()) await h.deliver(`e${n + 1}`, 'paid', { invoice }, 'billing');
   return {
     ...h,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeEnvelope, encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { defineSources, hmac, type WebhookEvent } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory, HISTORY_QUEUE } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE } from '../../support/history/test-system.ts';
 
 async function aWildcardRule() {
   const handled: string[] = [];
@@ -13,7 +13,7 @@ async function aWildcardRule() {
     list: { ...shop, provider: hmac({ ...SHOP, batch: '$' }), process: 'queued' },
     named: { ...shop, process: 'queued', id: ({ type }) => `${type.length}-${type.charCodeAt(type.length - 1)}` },
   });
-  return { ...(await aHistory({ sources })), handled };
+  return { ...(await createTestSystem({ sources })), handled };
 }
 
 describe.each([

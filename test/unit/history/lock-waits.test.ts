@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { applyChange } from '../../../lambda/core/history/history-change.ts';
 import { plus, seconds } from '../../../lambda/core/time.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 
 it("keeps an event's error in history, however often the event then waits for its lock", async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', 'broken');
   let record = (await h.services.history?.read('shop#e1')) ?? expect.unreachable();
   const envelope = (await h.services.history?.load(record)) ?? expect.unreachable();

@@ -5,12 +5,12 @@ import { isRetained, newRecord } from '../../../lambda/core/history/history-reco
 import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
 import { hours, plus } from '../../../lambda/core/time.ts';
 import { anEvent } from '../../support/events.ts';
-import { aHistory, HISTORY_QUEUE, isHistoryCall, noise } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE, isHistoryCall, noise } from '../../support/history/test-system.ts';
 import { T0 } from '../../support/manual-clock.ts';
 
 describe('recording event history', () => {
   it('adds one request between the claim and the commit, and none for a duplicate', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
     await h.deliver('e1');
 
@@ -19,7 +19,7 @@ describe('recording event history', () => {
   });
 
   it('stores nothing for a forged delivery or a source that opts out, and never a signature', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.sendSigned('shop', { body: '{"id":"e0","type":"paid"}', secret: 'a wrong test secret' });
     for (const type of ['paid', 'failing', 'broken', 'new']) await h.deliver(type, type, {}, 'private');
     expect(await h.items()).toEqual([]);
@@ -31,7 +31,7 @@ describe('recording event history', () => {
   it.each(['shop', 'queued', 'asking'])(
     'keeps the errors of an event that later succeeds, until the record expires (source: %s)',
     async (source) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       await h.deliver('e1', 'failing', {}, source);
       await h.workAll();
       h.deploy('failing');
@@ -50,7 +50,7 @@ describe('recording event history', () => {
   );
 
   it('stores the corrected body with which a provider resends a parked event', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'broken', { plan: 'wrong' });
     h.deploy('broken');
     await h.deliver('e1', 'broken', { plan: 'right' });
@@ -60,7 +60,7 @@ describe('recording event history', () => {
   });
 
   it.each([3, 300])('stores the body of a batch of %i events once, and a record for each event', async (length) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const entries = Array.from({ length }, (_, n) => ({ id: `e${n}`, type: n === 1 ? 'paid' : 'new' }));
     await h.deliverBatch(entries);
     await h.workAll();
@@ -83,7 +83,7 @@ describe('recording event history', () => {
       ['x'.repeat(256), '7'],
     ],
   ])('applies the event and logs a warning if the tags function %s', async (_, tags, kept) => {
-    const h = await aHistory({ tags });
+    const h = await createTestSystem({ tags });
     await h.deliver('e1');
 
     expect(await h.json('events list')).toMatchObject([{ status: 'processed', tags: kept }]);
@@ -114,7 +114,7 @@ describe('recording event history', () => {
 
 describe('a history outage', () => {
   it('blocks no event, and every history record is written afterwards', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.setOutage(true);
     for (const type of ['paid', 'failing', 'broken', 'new'])
       await h.deliver(type, type, { text: noise(type === 'new' ? 200_000 : 9) });
@@ -131,7 +131,7 @@ describe('a history outage', () => {
   });
 
   it('delays the commit by at most 700 ms, after which the history write is queued instead', async () => {
-    const h = await aHistory({ timeouts: true });
+    const h = await createTestSystem({ timeouts: true });
     h.stage.intercept((call) => (isHistoryCall(call) ? { wait: new Promise(() => {}) } : undefined));
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
@@ -146,7 +146,7 @@ describe('a history outage', () => {
   });
 
   it('applies the event and logs the loss if the queue is down too', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.setOutage(true);
     h.queues.before = () => {
       throw new Error('unavailable');

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { toIso } from '../../../lambda/core/time.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 
 const REPLAY = 'events replay shop e1 --reason wrong --yes';
 
 async function anAppliedEvent(release: string | undefined) {
-  const h = await aHistory();
+  const h = await createTestSystem();
   h.setRelease(release);
   await h.deliver('e1');
   const row = async () => (await h.services.inbox.read('shop#e1'))?.row;
@@ -67,7 +67,7 @@ describe('events list', () => {
   });
 
   it('rejects a period of application that ends before it starts', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
 
     const { code, notes } = await h.run('events list --applied-after 2026-12-02 --applied-before 2026-12-01');
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { aHistory, isHistoryCall } from '../../support/history/a-history.ts';
+import { createTestSystem, isHistoryCall } from '../../support/history/test-system.ts';
 
 async function aQueuedSource() {
-  const h = await aHistory();
+  const h = await createTestSystem();
   return {
     ...h,
     deliver: (type = 'paid') => h.deliver('e1', type, {}, 'queued'),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { addResponse, type RecordedResponse } from '../../../lambda/core/history/route-response.ts';
 import { days, epochMs, milliseconds } from '../../../lambda/core/time.ts';
 import { aForwardingHistory } from '../../support/history/a-forwarding-history.ts';
-import { HISTORY_QUEUE, isHistoryCall } from '../../support/history/a-history.ts';
+import { HISTORY_QUEUE, isHistoryCall } from '../../support/history/test-system.ts';
 import type { Respond } from '../../support/route-server.ts';
 
 const HEADERS = { 'content-type': 'application/json', 'x-request-id': 'req_7', 'set-cookie': 'session=canary' };

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 
 const RESET = 'sequence reset shop e6 --reason rollback --by ops --yes';
 
 /** Blocks an ordered resource: a sequence of 50 was applied by mistake, so version 6 is superseded. */
 async function frozen(isOff = false) {
-  const h = await aHistory({ isOff });
+  const h = await createTestSystem({ isOff });
   await h.deliver('e1', 'created', { version: 1 });
   h.deployOrdered('created', 'updated');
   // Encode and decode each source, because the real CLI reads sources only from their deployed snapshots.

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HISTORY } from '../../../lambda/contract.ts';
 import { days } from '../../../lambda/core/time.ts';
 import { type OrderRule, Permanent } from '../../../lambda/oncehook.ts';
-import { aHistory, noise } from '../../support/history/a-history.ts';
+import { createTestSystem, noise } from '../../support/history/test-system.ts';
 import { returnShortPages } from '../../support/short-pages.ts';
 import { aTenantLedger, book, failing, paid } from './a-tenant-ledger.ts';
 
@@ -122,7 +122,7 @@ it("the console's server lists held and failed messages if the tables return sho
 });
 
 it('a page of the inbox takes one request if DynamoDB ends it at 1 MB', async () => {
-  const h = await aHistory({ isOff: true });
+  const h = await createTestSystem({ isOff: true });
   for (const n of [1, 2, 3, 4, 5, 6]) await h.stage.put('inbox', { id: `shop#e${n}`, result: 'x'.repeat(300_000) });
   const requests: string[] = [];
   h.stage.intercept(({ name }) => void requests.push(name));
@@ -134,7 +134,7 @@ it('a page of the inbox takes one request if DynamoDB ends it at 1 MB', async ()
 });
 
 it("the cleanup keeps a parked event's body if the index returns an empty page", async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('parked', 'broken', { text: noise(30_000) });
   h.clock.advance(days(40));
   returnShortPages(h.stage.client, ({ IndexName }) => IndexName === HISTORY.bodyIndex);

@@ -4,14 +4,14 @@ import { encodeRetryMessage } from '../../../lambda/core/queue/retry-message.ts'
 import { encodeFixture, readFixture } from '../../../lambda/history/fixture.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { envelopeOf, type Order, tenantSources } from '../../support/flows/a-tenant-worker.ts';
-import { aHistory, HISTORY_QUEUE, noise } from '../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE, noise } from '../../support/history/test-system.ts';
 import { EVENTS } from '../../support/receiver.ts';
 
 const paid: Handler<Order> = async (_, work) => work.emit('noted', {});
 
 async function aTenantHistory(history = true) {
   const sources = tenantSources({ on: { paid }, history, tags: ({ source, tenant }) => [`${source} ${tenant}`] });
-  const h = await aHistory({ sources, effects: true });
+  const h = await createTestSystem({ sources, effects: true });
   async function work(source: string, body?: Partial<Order>): Promise<void> {
     h.queues.put(EVENTS, encodeEnvelope(envelopeOf(source, '1001', h.clock.now(), body)));
     await h.workAll();
@@ -53,7 +53,7 @@ describe("the history of a tenant's event", () => {
   it('gives an extra attempt to the event, unless its source has lost its tenants', async () => {
     const runs: unknown[] = [];
     const failing: Handler<Order> = async ({ tenant }) => Promise.reject(new Error(`down ${runs.push(tenant)}`));
-    const h = await aHistory({ sources: tenantSources({ on: { paid: failing } }) });
+    const h = await createTestSystem({ sources: tenantSources({ on: { paid: failing } }) });
     const retry = encodeRetryMessage('shop/acme#1001');
     const work = async (message: string): Promise<void> => {
       h.queues.put(EVENTS, message);

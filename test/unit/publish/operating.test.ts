@@ -4,7 +4,7 @@ import type { Publication, PublishResult } from '../../../lambda/core/publicatio
 import { hours } from '../../../lambda/core/time.ts';
 import { defineSources, type EventEntry, hmac, publish } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 
 const FAILED: PublishResult = { kind: 'failed', reason: 'down' };
 
@@ -18,7 +18,7 @@ async function aDeployment(results: PublishResult[] = [], options = {}, paid: Ev
       return results.shift() ?? { kind: 'accepted', id: 'm1' };
     },
   };
-  const h = await aHistory({
+  const h = await createTestSystem({
     ...options,
     targets,
     sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }),

@@ -5,7 +5,7 @@ import { days, milliseconds, plus, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac, hours, onceConsumer } from '../../../lambda/oncehook.ts';
 import { aConsumer } from '../../support/flows/a-consumer.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { aHistory } from '../../support/history/a-history.ts';
+import { createTestSystem } from '../../support/history/test-system.ts';
 import { lostResponse } from '../../support/protocol.ts';
 import { MAX_ATTEMPTS } from '../../support/receiver.ts';
 
@@ -15,7 +15,9 @@ const fail = () => Promise.reject(new Error('the API is down'));
 async function failingOnce() {
   const handler: { run: Handler } = { run: fail };
   const paid: Handler = (event, work) => handler.run(event, work);
-  const app = await aHistory({ sources: defineSources({ shop: { provider, retryFor: hours(20), on: { paid } } }) });
+  const app = await createTestSystem({
+    sources: defineSources({ shop: { provider, retryFor: hours(20), on: { paid } } }),
+  });
   await app.deliver('e1');
   async function passHours(count: number): Promise<void> {
     for (let n = 0; n < count; n += 1) {

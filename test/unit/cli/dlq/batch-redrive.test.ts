@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { epochMs, hours } from '../../../../lambda/core/time.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../../support/receiver.ts';
 
 /** An entry without a type parks its batch. */
@@ -11,7 +11,7 @@ describe('a batch with a discarded entry', () => {
   const ENTRIES = [{ id: 'e1', type: 'broken' }, INVALID];
 
   async function withDiscardedEntry() {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliverBatch(ENTRIES);
     await h.workAll();
     await h.run('dlq discard --id e1 --reason test --yes');
@@ -44,7 +44,7 @@ describe('a batch with a discarded entry', () => {
 });
 
 it('a redriven batch omits only the discarded entry, even if an earlier release gave another entry the same ID', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliverBatch([{ id: 'null', type: 'paid', n: 0 }, { id: 'null', type: 'paid', n: 1 }, INVALID]);
   for (const batch of h.queued()) {
     h.queues.put(DEAD_LETTERS, encodeEnvelope(batch));
@@ -60,7 +60,7 @@ it('a redriven batch omits only the discarded entry, even if an earlier release 
 });
 
 it('a newly delivered batch is split, and its valid entry applied, during a history outage', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   h.setOutage(true);
 
   await h.deliverBatch([{ id: 'e1', type: 'paid' }, INVALID]);
@@ -71,7 +71,7 @@ it('a newly delivered batch is split, and its valid entry applied, during a hist
 
 describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry (%s)', (source) => {
   async function parkedFor(age: number) {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const entries = [{ id: 'e1', type: 'paid' }, { id: 'e2', type: 'new' }, INVALID];
     await h.sendSigned(source, { body: JSON.stringify(entries) });
     await h.workAll();

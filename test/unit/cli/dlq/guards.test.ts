@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { POSSIBLY_APPLIED } from '../../../../lambda/core/handler/sql-handler.ts';
 import { decodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../../support/receiver.ts';
 import { dlqOf, parked } from './a-dlq.ts';
 
@@ -54,7 +54,7 @@ it('an ambiguous event is redriven only with --process-ambiguous and a confirmat
 });
 
 it('a redriven event has its source as its fair-queue group', async () => {
-  const h = await aHistory({ isOff: true });
+  const h = await createTestSystem({ isOff: true });
   await h.deliver('e1', 'broken');
 
   await h.run('dlq redrive --all');
@@ -63,7 +63,7 @@ it('a redriven event has its source as its fair-queue group', async () => {
 });
 
 it('an event whose SQL transaction may have committed is discarded only with --possibly-applied', async () => {
-  const h = await aHistory({ isOff: true });
+  const h = await createTestSystem({ isOff: true });
   await h.deliver('e1', 'broken');
   const [row] = await h.stage.items('inbox');
   await h.stage.put('inbox', { ...row, store: 'postgres', lastError: { name: POSSIBLY_APPLIED, message: '' } });

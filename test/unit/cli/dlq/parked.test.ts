@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { discardEvents, redriveEvents } from '../../../../cli/console/server/resolve-parked.ts';
 import { listParked } from '../../../../cli/records/list-events.ts';
-import { aHistory, HISTORY_QUEUE, noise } from '../../../support/history/a-history.ts';
+import { createTestSystem, HISTORY_QUEUE, noise } from '../../../support/history/test-system.ts';
 import { DEAD_LETTERS } from '../../../support/receiver.ts';
 
 describe('an event parked for 60 days', () => {
@@ -12,7 +12,7 @@ describe('an event parked for 60 days', () => {
   ])(
     'is redriven from history and applied once, and its record then expires (source: %s, body: %i bytes)',
     async (source, bytes) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       const event = { id: 'e1', type: 'broken', text: noise(bytes) };
       const body = JSON.stringify(source === 'batch' ? [{ id: 'e0', type: 'new' }, event] : event);
       await h.sendSigned(source, { body });
@@ -34,7 +34,7 @@ describe('an event parked for 60 days', () => {
   );
 
   it.each(['queued', 'keeping'])('needs --process-expired if it never had an inbox row (%s)', async (source) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', source === 'queued' ? 'paid' : 'new', {}, source);
     expect(await h.json('dlq list')).toEqual([]);
     if (source === 'keeping') await h.workAll();
@@ -51,7 +51,7 @@ describe('an event parked for 60 days', () => {
 
 describe('a discarded event', () => {
   it.each([0, 60])('is not queued again by a redrive, backfill or replay (discarded after %i days)', async (age) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'broken');
     const spare = h.queues.messages(DEAD_LETTERS)[0]?.body ?? '';
     await h.passDays(age);
@@ -68,7 +68,7 @@ describe('a discarded event', () => {
   });
 
   it('stays discarded when its history write arrives late, until the provider resends it', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.setOutage(true);
     await h.deliver('e1', 'broken');
     h.setOutage(false);
@@ -83,7 +83,7 @@ describe('a discarded event', () => {
 });
 
 it('a redrive does not send a parked event that has since been applied, and gives its history record an expiry', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', 'broken');
   await h.passDays(15);
   h.deploy('broken');
@@ -96,7 +96,7 @@ it('a redrive does not send a parked event that has since been applied, and give
 });
 
 it.each([false, true])('parked events can be redriven and discarded by their keys (history off: %s)', async (isOff) => {
-  const h = await aHistory({ isOff });
+  const h = await createTestSystem({ isOff });
   for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'broken');
 
   expect(await redriveEvents(h.services, ['shop#e1', 'shop#e9'])).toMatchObject([{ ok: true }, { ok: false }]);

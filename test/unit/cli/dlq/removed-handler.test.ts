@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 
 it('parks an unfinished event whose retry finds no handler', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   h.deployFailing('refunded');
   await h.deliver('evt_1', 'refunded', {}, 'asking');
   h.deploy();
@@ -18,7 +18,7 @@ it('parks an unfinished event whose retry finds no handler', async () => {
 });
 
 it('ignores the retry of a finished event that has no handler any more', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   h.deploy('refunded');
   await h.deliver('evt_1', 'refunded');
   h.deploy();

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createApp } from '../../../../cli/console/server/app.ts';
 import { defineSources, type Handler, hmac, type OrderRule, Permanent } from '../../../../lambda/oncehook.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 
 const SECRET = 'whsec_test-secret-1';
 const TENANTS = ['acme', 'acme2'];
@@ -30,7 +30,7 @@ async function twoTenants() {
       },
     },
   });
-  const h = await aHistory({ sources });
+  const h = await createTestSystem({ sources });
   return {
     ...h,
     /** Both tenants deliver the same event. */

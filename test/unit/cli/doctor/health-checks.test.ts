@@ -3,13 +3,13 @@ import { checkSweep } from '../../../../cli/doctor/monitoring-checks.ts';
 import { days } from '../../../../lambda/core/time.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment, ENABLED } from '../../../support/cli/a-deployment.ts';
-import { aHistory, noise } from '../../../support/history/a-history.ts';
+import { createTestSystem, noise } from '../../../support/history/test-system.ts';
 
-const findingOf = async (h: Awaited<ReturnType<typeof aHistory>>, name: string) =>
+const findingOf = async (h: Awaited<ReturnType<typeof createTestSystem>>, name: string) =>
   (await h.json('doctor --no-probes')).find(({ check }) => check === name);
 
 it('doctor fails for one recent database error, and warns once it is old', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   for (const id of ['e1', 'e2']) await h.deliver(id, 'failing');
   expect(await findingOf(h, 'database')).toBeUndefined();
   const [row] = await h.stage.items('inbox');
@@ -25,7 +25,7 @@ it('doctor fails for one recent database error, and warns once it is old', async
 });
 
 it('doctor warns when the history cleanup has not run', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', 'paid', { text: noise(30_000) });
   h.clock.advance(days(33));
 
@@ -42,7 +42,7 @@ it.each([
 ])(
   'doctor adds a consumer concurrency of %i to that of the other queues, compares the sum with a quota of 10, and reports %s',
   async (consumers, verdict, text) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];
     h.inspection.unreservedConcurrency = async () => 10;
     h.inspection.mappings = async () => ({
@@ -56,7 +56,7 @@ it.each([
 );
 
 it('doctor suggests a workConcurrency that fits the forwarding template into a quota of 10, and accepts that value', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];
   const findingWith = (workers: number) => {
     h.inspection.mappings = async () => ({
@@ -77,7 +77,7 @@ it('doctor suggests a workConcurrency that fits the forwarding template into a q
 
 describe("doctor's advice for a low concurrency quota", () => {
   async function lineFor(quota: number, limits: Readonly<Record<string, number>>) {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.inspection.unreservedConcurrency = async () => quota;
     h.inspection.mappings = async () =>
       Object.fromEntries(
@@ -112,7 +112,7 @@ describe("doctor's advice for a low concurrency quota", () => {
 });
 
 it.each(['--no-probes', '--probe shop --probe-type paid'])('doctor rejects --deep with %s', async (flags) => {
-  expect(await (await aHistory()).run(`doctor --deep ${flags}`)).toMatchObject({
+  expect(await (await createTestSystem()).run(`doctor --deep ${flags}`)).toMatchObject({
     code: 1,
     notes: expect.stringContaining('cannot be used with'),
   });

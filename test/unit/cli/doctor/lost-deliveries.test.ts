@@ -8,7 +8,7 @@ import { defineSources, github, hmac, stripe } from '../../../../lambda/oncehook
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { postTo } from '../../../support/cli/an-operator.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 import { createReceiver } from '../../../support/receiver.ts';
 import { valuesIn } from '../../../support/shown-metrics.ts';
 import { collectWrittenLines } from '../../../support/written-lines.ts';
@@ -26,7 +26,7 @@ const written = collectWrittenLines();
 
 async function aDeployment(change: { readonly isLocal?: boolean; readonly dashboardUrl?: string | undefined } = {}) {
   const h = await anOperatorOfADeployment();
-  const { history } = (await aHistory()).deployment;
+  const { history } = (await createTestSystem()).deployment;
   const namespace = h.deployment.metricNamespace;
   const receiver = await createReceiver(sources, SECRETS, 100_000, undefined, {
     telemetry: createTelemetry(namespace),

@@ -3,7 +3,7 @@ import { epochMs, hours, seconds } from '../../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac, Permanent, RetryLater } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 import { aTenantLedger, failing } from '../../history/a-tenant-ledger.ts';
 
 const MINUTE = seconds(60);
@@ -61,7 +61,10 @@ describe.each([
 ])('doctor and stats for failing events, %s history,', (_history, isOff) => {
   async function delivered(type: string, count: number) {
     const later = () => Promise.reject(new RetryLater(3600, 'not yet'));
-    const h = await aHistory({ isOff, sources: defineSources({ slow: { provider: hmac(SHOP), on: { later } } }) });
+    const h = await createTestSystem({
+      isOff,
+      sources: defineSources({ slow: { provider: hmac(SHOP), on: { later } } }),
+    });
     for (let n = 0; n < count; n += 1) await h.deliver(`e${n}`, type, {}, type === 'later' ? 'slow' : 'shop');
     const findings = async () =>
       (await h.json('doctor --no-probes')).filter(({ check }) => /^events of|^waiting/.test(check));
@@ -184,7 +187,7 @@ describe('doctor, for the events of tenants,', () => {
 });
 
 it('doctor counts queued events before their first attempt, but not duplicates, and warns after 15 minutes', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('done', 'paid', {}, 'queued');
   await h.workAll();
   for (const id of ['done', 'e1', 'e1', 'e2']) await h.deliver(id, 'paid', {}, 'queued');
@@ -201,7 +204,7 @@ describe.each([
 ])('doctor for events that wait for a rate limit, %s history,', (_history, isOff) => {
   async function findingsAfter(secondsPerEvent: number) {
     const paced = { provider: hmac(SHOP), rateLimit: { perSecond: 1 / secondsPerEvent }, on: { paid: async () => {} } };
-    const h = await aHistory({ isOff, sources: defineSources({ paced }) });
+    const h = await createTestSystem({ isOff, sources: defineSources({ paced }) });
     for (let n = 0; n < 10; n += 1) await h.deliver(`e${n}`, 'paid', {}, 'paced');
     await h.workAll();
     h.clock.advance(20 * MINUTE);
@@ -254,7 +257,7 @@ it('doctor skips the checks whose metrics an earlier release does not report', a
 });
 
 it('stats says "at least" when the index has more entries than were read', async () => {
-  const h = await aHistory({ isOff: true });
+  const h = await createTestSystem({ isOff: true });
   for (let n = 0; n < 20; n += 1) await h.deliver(`e${n}`, 'failing');
   const inbox = await h.deployment.inbox();
   h.deployment.inbox = async () => ({ ...inbox, firstAttentionKeys: (status) => inbox.firstAttentionKeys(status, 1) });

@@ -3,13 +3,13 @@ import { decodeSource, encodeSource } from '../../../../lambda/authoring/source-
 import { defineSources, github, linear, razorpay, stripe } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { postTo } from '../../../support/cli/an-operator.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 
 it.each([stripe(), github(), linear()])(
   'a probe of $name is not listed, reported or backfilled after a catch-all handler is deployed',
   async (provider) => {
     const handling = (type: string) => defineSources({ probed: { provider, on: { [type]: async () => {} } } });
-    const [h, scene] = [await aHistory({ sources: handling('push') }), await anOperatorOfADeployment()];
+    const [h, scene] = [await createTestSystem({ sources: handling('push') }), await anOperatorOfADeployment()];
     scene.secrets.overwrite(JSON.stringify({ probed: ['whsec_test-secret-1'] }));
     scene.deployment.sources = async () => handling('push');
     await scene.operate({ post: postTo(h) }).run('doctor');
@@ -26,7 +26,7 @@ it.each([stripe(), github(), linear()])(
 
 it.each([linear(), razorpay()])("$name is probed from the deployment's snapshot alone", async (provider) => {
   const sources = defineSources({ probed: { provider, on: { push: async () => {} } } });
-  const [h, scene] = [await aHistory({ sources }), await anOperatorOfADeployment()];
+  const [h, scene] = [await createTestSystem({ sources }), await anOperatorOfADeployment()];
   scene.secrets.overwrite(JSON.stringify({ probed: ['whsec_test-secret-1'] }));
   scene.deployment.sources = async () =>
     new Map([...sources].map(([name, source]) => [name, decodeSource(encodeSource(source)) ?? expect.fail()]));
@@ -38,7 +38,7 @@ it.each([linear(), razorpay()])("$name is probed from the deployment's snapshot 
 });
 
 it("an earlier release's probe of GitHub, whose type is incomplete, is not listed or backfilled", async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('p1', 'oncehook');
   h.deploy('*');
 

@@ -5,7 +5,7 @@ import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
 import { defineSources, forward, github, hmac, paypal, type Sources, stripe } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 import { API_KEY } from '../../../support/provider-api.ts';
 import { aTenantLedger } from '../../history/a-tenant-ledger.ts';
 import { ago, aProvider } from '../reconcile/a-provider.ts';
@@ -108,7 +108,7 @@ describe("doctor's check for events to backfill", () => {
   const NONE = [expect.stringMatching(/^ok /)];
 
   it('warns from the deployment of a forgotten handler until its command has run', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     for (const [n, type] of ['refunded', 'refunded', 'settled', 'unwanted'].entries()) await h.deliver(`e${n}`, type);
     expect(await findings(h)).toEqual(NONE);
 
@@ -136,7 +136,7 @@ describe("doctor's check for events to backfill", () => {
   });
 
   it('leaves out events that are too old, have no payload or were delivered again', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('old', 'refunded');
     await h.passDays(15);
     await h.deliver('private', 'refunded', {}, 'private');
@@ -148,7 +148,7 @@ describe("doctor's check for events to backfill", () => {
   });
 
   it('reads the newest 1,000 ignored events, and says so if there are more', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e', 'refunded');
     for (let n = 1; n < 1000; n += 1) await h.deliver(`e${n}`, 'unwanted');
     h.deploy('refunded');
@@ -159,7 +159,7 @@ describe("doctor's check for events to backfill", () => {
   });
 
   it('is skipped for an earlier release, which does not list its handlers', async () => {
-    const [h, scene] = [await aHistory(), await anOperatorOfADeployment()];
+    const [h, scene] = [await createTestSystem(), await anOperatorOfADeployment()];
     await h.deliver('e1', 'unwanted');
     scene.deployment.history = h.deployment.history;
 

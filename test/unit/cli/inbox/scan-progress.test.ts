@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { aHistory } from '../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 
 it('inbox list --all reports the rows that it has read every five seconds, even if none matches', async () => {
-  const h = await aHistory({ isOff: true });
+  const h = await createTestSystem({ isOff: true });
   await h.deliver('e1');
   const inbox = await h.deployment.inbox();
   h.deployment.inbox = async () => ({

@@ -5,8 +5,8 @@ import { type Facts, type Handler, onceConsumer } from '../../../../lambda/onceh
 import { attempt } from '../../../../lambda/testing.ts';
 import { EVENT, put, receiverOf } from '../../../support/flows/a-handler-receiver.ts';
 import { credit } from '../../../support/history/a-bad-release.ts';
-import { isHistoryCall } from '../../../support/history/a-history.ts';
 import { aMailer } from '../../../support/history/a-mailer.ts';
+import { isHistoryCall } from '../../../support/history/test-system.ts';
 import { A, aShop, B, type Books, describeFacts } from '../../../support/twin-facts.ts';
 
 const booksWith = (step?: (key: string) => Promise<void>): Books => ({

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { hours } from '../../../../../lambda/core/time.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 it('events backfill applies 500 ignored events once, with two concurrent backfills and provider retries', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   for (let n = 0; n < 500; n += 1) await h.deliver(`e${n}`, 'new');
   h.deploy('new');
   const retries = async (): Promise<void> => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { hours } from '../../../../../lambda/core/time.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 import { EVENTS } from '../../../../support/receiver.ts';
 
 describe('events backfill', () => {
   it('shows the number of events before confirmation, queues the oldest first, and continues after an interruption', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     for (const id of ['c', 'a', 'b']) await h.deliver(id, 'new');
     await h.deliver('parked', 'broken');
     await h.deliver('probe', 'oncehook.doctor');
@@ -32,7 +32,7 @@ describe('events backfill', () => {
   ])(
     'skips an event that was received under a 14-day window, if the window is now %s days and the event is %i days old',
     async (window, age) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       await h.deliver('e1', 'new', {}, 'lenient');
       h.deploy('new');
       h.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: window });
@@ -43,7 +43,7 @@ describe('events backfill', () => {
   );
 
   it('leaves an event ignored if its handler is missing or rolled back', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'new');
     expect((await h.run('events backfill --yes')).notes).toContain('no handler');
     h.deploy('new');
@@ -55,7 +55,7 @@ describe('events backfill', () => {
   });
 
   it('parks an event if a deployment removes its handler after a failed attempt', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'new');
     h.deployFailing('new');
     await h.run('events backfill --yes');
@@ -71,7 +71,7 @@ describe('events backfill', () => {
   it.each([false, true])(
     'skips an applied event whose redelivery was ignored while it had no handler (first history write lost: %s)',
     async (isLost) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       h.deploy('new');
       h.setOutage(isLost);
       await h.deliver('e1', 'new');

@@ -6,7 +6,7 @@ import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
 import { ANN, aShop, ERASE_ANN, LEAKING } from '../../../../support/history/a-buyer.ts';
-import { noise } from '../../../../support/history/a-history.ts';
+import { noise } from '../../../../support/history/test-system.ts';
 import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
 import { DECIDED, statesIn } from './an-erasure.ts';
 

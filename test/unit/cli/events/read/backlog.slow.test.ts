@@ -10,10 +10,10 @@ import { type HistoryRecord, newRecord } from '../../../../../lambda/core/histor
 import { indexKeysOf, timelineOf } from '../../../../../lambda/core/history/timeline.ts';
 import { days } from '../../../../../lambda/core/time.ts';
 import { TABLES } from '../../../../support/config.ts';
-import { aHistory, isHistoryCall, noise } from '../../../../support/history/a-history.ts';
+import { createTestSystem, isHistoryCall, noise } from '../../../../support/history/test-system.ts';
 import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
 
-type Scene = Awaited<ReturnType<typeof aHistory>>;
+type Scene = Awaited<ReturnType<typeof createTestSystem>>;
 
 /** Adds queued records to the table's responses, because writing 100,000 items would take too long. */
 function addBacklog(h: Scene, count: number, isLegacy: boolean): OperatorHistory {
@@ -52,7 +52,7 @@ async function indexAsLegacy(h: Scene): Promise<void> {
 }
 
 async function withParkedEvents(): Promise<Scene> {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('with-row', 'broken');
   await h.deliver('without-row', 'new', {}, 'keeping');
   await h.workAll();
@@ -122,7 +122,7 @@ it('the cleanup reindexes unfinished records that release 0daabcc wrote, without
 
 describe('listing events with the status filter "failed"', () => {
   it('reads only the attention index when nothing has failed', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const history = addBacklog(h, 2000, false);
 
     expect(await counting(h, () => listEvents({ ...h.services, history }, { status: 'failed' }))).toEqual({
@@ -132,7 +132,7 @@ describe('listing events with the status filter "failed"', () => {
   });
 
   it('pages through the failed events even if 2,000 other events are unfinished', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'failing');
     const services = { ...h.services, history: addBacklog(h, 2000, false) };
 
@@ -146,7 +146,7 @@ describe('listing events with the status filter "failed"', () => {
   });
 
   it("does not lengthen the console's refresh interval, unlike a filter that reaches the read limit", async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     addBacklog(h, 2000, false);
     const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };
     const connect = async () => ({ deployment: { ...h.deployment, isLocal: false }, monitoring });
@@ -162,7 +162,7 @@ describe('listing events with the status filter "failed"', () => {
   });
 
   it.each(['keeps no history', 'is not recorded yet'])('does not search history for an event that %s', async (why) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.setOutage(true);
     await h.deliver('e1', 'failing', {}, why === 'keeps no history' ? 'private' : 'shop');
     h.setOutage(false);
@@ -175,7 +175,7 @@ describe('listing events with the status filter "failed"', () => {
     ['101 failing messages', 101, (n: number) => ['outbox:', `shop#m${n}#1`]],
     ['1,200 failed events', 1200, (n: number) => ['private', `p${n}`]],
   ])('makes the same requests for any size of history beside %s', async (_title, count, nameOf) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'failing');
     await copyRow(h, count, nameOf);
     const list = (size: number) => {
@@ -189,7 +189,7 @@ describe('listing events with the status filter "failed"', () => {
   });
 
   it('caps the keys of a first page, and ends on the second beside 1,200 failed events', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'failing');
     await copyRow(h, 1200, (n) => ['private', `p${n}`]);
     const services = { ...h.services, history: addBacklog(h, 3000, false) };
@@ -203,7 +203,7 @@ describe('listing events with the status filter "failed"', () => {
   });
 
   it.each([100, 101])('lists all of %i failed events', async (count) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     for (let n = 0; n < count; n += 1) await h.deliver(`e${n}`, 'failing');
 
     const all = await h.json('events list --limit 200');
@@ -218,7 +218,7 @@ it.each([
   [2000, false],
   [2001, true],
 ])('the parked view reads %i discarded rows in batches, and reports truncation: %s', async (count, isTruncated) => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', 'broken', {}, 'private');
   await h.run('dlq discard --all --reason test --yes');
   await copyRow(h, count - 1, (n) => ['private', `p${n}`]);
@@ -230,7 +230,7 @@ it.each([
 });
 
 it('the cleanup reports how overdue the deletion of stored bodies is, until it has caught up', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', 'paid', { text: noise(30_000) });
   h.clock.advance(days(33));
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Permanent, RetryLater } from '../../../../../lambda/oncehook.ts';
-import { isHistoryCall } from '../../../../support/history/a-history.ts';
 import { aMailer } from '../../../../support/history/a-mailer.ts';
+import { isHistoryCall } from '../../../../support/history/test-system.ts';
 
 /** Four payments, whose receipts are consumed, parked, failed and unattempted. */
 async function fourReceipts(options = {}) {

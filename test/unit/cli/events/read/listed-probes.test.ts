@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { searchEvents } from '../../../../../cli/console/search-events.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 /** One event of the given type, followed by two probes. */
 async function aProbedHistory(type = 'unhandled') {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1', type);
   for (const id of ['p1', 'p2']) await h.deliver(id, 'oncehook.doctor');
   return h;
@@ -38,7 +38,7 @@ describe("doctor's probes", () => {
   });
 
   it('are listed if a handler ran for them', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.deploy('oncehook.doctor');
     await h.deliver('p1', 'oncehook.doctor');
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { listEvents, listParked } from '../../../../../cli/records/list-events.ts';
 import { readFixture } from '../../../../../lambda/history/fixture.ts';
-import { aHistory, isHistoryCall } from '../../../../support/history/a-history.ts';
+import { createTestSystem, isHistoryCall } from '../../../../support/history/test-system.ts';
 import { sdkError } from '../../../../support/protocol.ts';
 
 describe('events list', () => {
   it("finds a customer's applied, failed and ignored Stripe events by the default tags", async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const of = (customer: string) => ({ data: { object: { id: 'in_1', customer } } });
     for (const type of ['paid', 'voided', 'sent'])
       await h.deliver(`evt_${type}`, `invoice.${type}`, of('cus_7'), 'stripe');
@@ -27,7 +27,7 @@ describe('events list', () => {
     ['--from 2026-12-01T00:00:02 --to 2026-12-01T01:00:02+01:00', ['e2']],
     ['--to 2026-12-01 --last 1m --max 2', ['e3', 'e2']],
   ])('filters by %s', async (filter, ids) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
     await h.deliver('e2', 'order.new');
     await h.deliver('e3', 'paid', {}, 'queued');
@@ -45,16 +45,19 @@ describe('events list', () => {
     ['events erase --reason test --yes', 'Select the events'],
     ['events erase shop --reason test --yes', 'shop is a source'],
   ])('rejects %s', async (line, message) => {
-    expect(await (await aHistory()).run(line)).toMatchObject({ code: 1, notes: expect.stringContaining(message) });
+    expect(await (await createTestSystem()).run(line)).toMatchObject({
+      code: 1,
+      notes: expect.stringContaining(message),
+    });
   });
 
   it('explains how to enable history', async () => {
-    const h = await aHistory({ isOff: true });
+    const h = await createTestSystem({ isOff: true });
     expect(await h.run('events list')).toMatchObject({ code: 1, notes: expect.stringContaining('history: true') });
   });
 
   it('works without the payload permission, whereas events export fails and names the policy', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
     h.stage.intercept((call) =>
       isHistoryCall(call) && call.name === 'GetItemCommand' && !('ProjectionExpression' in call.input)
@@ -71,7 +74,7 @@ describe.each([false, true])('listing events (history off: %s)', (isOff) => {
   it.each([undefined, 'shop'])(
     'pages through events that were received in the same millisecond without skipping any (source: %s)',
     async (source) => {
-      const h = await aHistory({ isOff });
+      const h = await createTestSystem({ isOff });
       const ids = Array.from({ length: 14 }, (_, n) => `e${n}`);
       for (const id of ids) await h.sendSigned('shop', { body: JSON.stringify({ id, type: 'paid' }) });
 
@@ -88,7 +91,7 @@ describe.each([false, true])('listing events (history off: %s)', (isOff) => {
   );
 
   it('lists parked events without calling SQS', async () => {
-    const h = await aHistory({ isOff });
+    const h = await createTestSystem({ isOff });
     await h.deliver('e1', 'broken');
     await h.deliver('e2', 'broken', {}, 'private');
     h.queues.before = () => expect.unreachable();
@@ -102,7 +105,7 @@ describe.each([false, true])('listing events (history off: %s)', (isOff) => {
 
 describe('events export', () => {
   it("keeps the body's bytes, and keeps the sender's text out of the file name and the terminal", async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     const id = '../../x\u009b2J\u202e';
     const body = `{ "id": "${id}", "type": "paid", "customer": "${id}", "total": 9007199254740993 }`;
     await h.sendSigned('shop', { body });
@@ -127,7 +130,7 @@ describe('events export', () => {
 });
 
 it("an inbox row that only marks an event's earlier ID is not listed, and inbox clear rejects it", async () => {
-  const h = await aHistory({ isOff: true });
+  const h = await createTestSystem({ isOff: true });
   await h.deliver('e1');
   const [row] = await h.stage.items('inbox');
   await h.stage.put('inbox', { ...row, id: 'shop#old', eventId: 'old', markerOf: 'shop#e1' });

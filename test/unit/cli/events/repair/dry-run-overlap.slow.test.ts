@@ -4,8 +4,8 @@ import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
 import { expect, it } from 'vitest';
 import { defineSources, stripe } from '../../../../../lambda/oncehook.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
 import { addTable, withDryRuns } from '../../../../support/history/dry-runs.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 import { writeProject } from '../../../../support/postgres/guide.ts';
 import { entryOf, REPAIRS, SUBTLE_REPAIRS } from './overlapping-repairs.ts';
 
@@ -21,7 +21,7 @@ const EVENTS = { first: { payment: 'pay#1' }, second: { payment: 'pay#2' }, twin
 /** Has an account with three events for each repair. */
 async function anIncident(repairs: Readonly<Record<string, string>>) {
   const entry = join(writeProject({ 'webhooks.ts': entryOf(repairs) }), 'webhooks.ts');
-  const h = await aHistory();
+  const h = await createTestSystem();
   await addTable(h, 'app', { pk: 'S', sk: 'S' });
   h.deploySources(defineSources({ stripe: { provider: stripe(), on: { '*': async () => {} } } }));
   h.setRelease('bad');

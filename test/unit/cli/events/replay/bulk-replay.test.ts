@@ -4,7 +4,7 @@ import { UserError } from '../../../../../lambda/core/user-error.ts';
 import { forward } from '../../../../../lambda/entry/forward.ts';
 import { type Handler, type OrderRule, Permanent } from '../../../../../lambda/oncehook.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
-import { isHistoryCall } from '../../../../support/history/a-history.ts';
+import { isHistoryCall } from '../../../../support/history/test-system.ts';
 import { sdkError } from '../../../../support/protocol.ts';
 import { startRoute } from '../../../../support/route-server.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { adviceFor } from '../../../../../lambda/core/event-warning.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { aBadRelease } from '../../../../support/history/a-bad-release.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 describe('advice that mentions a replay says what it repeats', () => {
   it('for every warning', () => {
@@ -16,7 +16,7 @@ describe('advice that mentions a replay says what it repeats', () => {
   });
 
   it('after a sequence is reset', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.deployOrdered('changed');
     for (const version of [1, 2]) await h.deliver(`v${version}`, 'changed', { version });
     await h.run('events replay v1 --reason again --yes');
@@ -30,7 +30,7 @@ describe('advice that mentions a replay says what it repeats', () => {
   });
 
   it('for an ignored event that is too old to backfill', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'new');
     h.deploy('new');
     await h.passDays(15);

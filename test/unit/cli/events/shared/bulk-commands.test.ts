@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 async function withIgnored(count: number) {
-  const h = await aHistory();
+  const h = await createTestSystem();
   for (let n = 1; n <= count; n += 1) await h.deliver(`e${n}`, 'new');
   h.deploy('new');
   return h;
@@ -77,7 +77,7 @@ describe('events backfill', () => {
 });
 
 it('events retry queues nothing more after a Ctrl-C that arrives while it waits for --rate', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'failing');
   const operator = h.operate();
   const sleep = async () => operator.interruption.abort();

@@ -6,7 +6,7 @@ import { positionAt } from '../../../../../lambda/core/history/timeline.ts';
 import { toIso } from '../../../../../lambda/core/time.ts';
 import { defineSources, Permanent, shopify } from '../../../../../lambda/oncehook.ts';
 import { listCommands } from '../../../../../scripts/list-commands.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 const ERASE = 'events erase --reason request --yes';
 
@@ -52,7 +52,7 @@ describe('a filter option that is given twice', () => {
   });
 
   it('makes events erase fail without erasing anything, unless both values are equal', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
 
     expect(await h.run(`${ERASE} --tag cus_A --tag cus_7`)).toMatchObject({ code: 1, printed: [] });
@@ -64,7 +64,7 @@ describe('a filter value', () => {
   it.each(['%\r', '% ', '"%"', '\uFEFF“%”'])(
     'finds the event even if the value is pasted with surrounding quotes or whitespace (%j)',
     async (form) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       await h.deliver('e1', 'broken');
       const pasted = (value: string): string => form.replace('%', value);
       const shared = ['--source', pasted('shop'), '--type', pasted('broken')];
@@ -84,7 +84,7 @@ describe('a filter value', () => {
   it.each(['"cus_7"', 'Doe, Jo'])(
     'keeps its quotes or commas if a tag with exactly that text exists: %s',
     async (customer) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       await h.deliver('e1');
       await h.deliver('e2', 'paid', { customer });
 
@@ -95,7 +95,7 @@ describe('a filter value', () => {
   it.each(['"new"', 'new, urgent'])(
     'keeps its quotes or commas if an event type with exactly that text exists: %s',
     async (type) => {
-      const h = await aHistory();
+      const h = await createTestSystem();
       await h.deliver('plain', 'new', {}, 'keeping');
       await h.deliver('exact', type, {}, 'keeping');
       await h.workAll();
@@ -109,7 +109,7 @@ describe('a filter value', () => {
   );
 
   it('is rejected as a list if one of its words is an existing tag, but not merely for containing a space', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
 
     expect(await h.run(ERASE, '--tag', 'cus_8 cus_7')).toMatchObject({
@@ -125,7 +125,7 @@ describe('a filter value', () => {
     'dlq list --type paid,new',
     `${ERASE} --tag cus_7,cus_8`,
   ])('is rejected if it is a list: %s', async (line) => {
-    expect(await (await aHistory()).run(line)).toMatchObject({
+    expect(await (await createTestSystem()).run(line)).toMatchObject({
       code: 1,
       notes: expect.stringContaining('not a list'),
     });
@@ -133,7 +133,7 @@ describe('a filter value', () => {
 });
 
 it.each(['events list', 'dlq list'])('%s rejects a malformed wildcard', async (command) => {
-  expect(await (await aHistory()).run(command, '--type', '*ken')).toMatchObject({
+  expect(await (await createTestSystem()).run(command, '--type', '*ken')).toMatchObject({
     code: 1,
     notes: expect.stringContaining('Use a wildcard'),
   });
@@ -161,7 +161,7 @@ describe('a time filter', () => {
   });
 
   it('finds the events of one minute, and of the last week', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
     const minute = toIso(h.clock.now()).slice(0, 16);
 
@@ -173,7 +173,7 @@ describe('a time filter', () => {
 describe.each([false, true])("the provider's part of an event ID (history off: %s)", (isOff) => {
   async function setUp(...topics: readonly string[]) {
     const on = { 'orders/paid': async () => {}, 'orders/updated': () => Promise.reject(new Permanent('no')) };
-    const h = await aHistory({ isOff, sources: defineSources({ shopify: { provider: shopify(), on } }) });
+    const h = await createTestSystem({ isOff, sources: defineSources({ shopify: { provider: shopify(), on } }) });
     for (const id of ['s5', 's55']) {
       for (const topic of topics)
         await h.sendSigned('shopify', {
@@ -252,14 +252,16 @@ it.each([
   ['cus_7', /shop e1.*without this tag.*inbox.*logs/s],
   ['cus_unknown', /0 events to erase.*without this tag.*repeat it later$/s],
 ])('events erase --tag %s lists its events, and then the data that it cannot erase', async (tag, expected) => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1');
 
   expect((await h.run(`${ERASE} --tag ${tag}`)).notes).toMatch(expected);
 });
 
 it('a command finds an event by part of its ID behind 6,000 newer events, whereas the console reports too many to search', async () => {
-  const h = await aHistory({ sources: defineSources({ shopify: { provider: shopify(), on: { a: async () => {} } } }) });
+  const h = await createTestSystem({
+    sources: defineSources({ shopify: { provider: shopify(), on: { a: async () => {} } } }),
+  });
   await h.sendSigned('shopify', { body: '{}', headers: { 'x-shopify-event-id': 's0', 'x-shopify-topic': 'a' } });
   const index = Array.from({ length: 6001 }, (_, n) => ({ key: `shopify#s${n}|a`, position: positionAt(n) })).reverse();
   const history = h.services.history ?? expect.unreachable();

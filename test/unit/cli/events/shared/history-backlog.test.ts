@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { CliError } from '../../../../../cli/base/cli-error.ts';
 import { UserError } from '../../../../../lambda/core/user-error.ts';
 import { aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
-import { HISTORY_QUEUE } from '../../../../support/history/a-history.ts';
+import { HISTORY_QUEUE } from '../../../../support/history/test-system.ts';
 
 /** A bad release has applied two events, and the record of `late` is still queued. */
 async function aBacklog() {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineSources, hmac } from '../../../../../lambda/oncehook.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 describe('a command that names an event', () => {
   it.each([
@@ -13,7 +13,7 @@ describe('a command that names an event', () => {
     ['inbox show e1', 'paid', 'shop e1'],
     ['inbox clear e1 --reason again --yes', 'paid', 'Cleared shop e1 (was processed).'],
   ])('takes the ID alone: %s', async (line, type, expected) => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', type);
 
     const { code, printed } = await h.run(line);
@@ -22,7 +22,7 @@ describe('a command that names an event', () => {
   });
 
   it('takes the ID alone: sequence reset', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     h.deployOrdered('changed');
     await h.deliver('new', 'changed', { version: 2 });
     await h.deliver('old', 'changed', { version: 1 });
@@ -34,14 +34,14 @@ describe('a command that names an event', () => {
   });
 
   it('takes the ID alone without history', async () => {
-    const h = await aHistory({ isOff: true });
+    const h = await createTestSystem({ isOff: true });
     await h.deliver('e1');
 
     expect((await h.run('inbox clear e1 --reason again --yes')).code).toBe(0);
   });
 
   it('changes nothing if two sources have the ID', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     for (const source of ['shop', 'lenient']) await h.deliver('e1', 'paid', {}, source);
 
     const { code, notes } = await h.run('events replay e1 --reason again --yes');
@@ -51,7 +51,7 @@ describe('a command that names an event', () => {
   });
 
   it('does not take a source alone for all of its events', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
 
     const { code, notes } = await h.run('events erase shop --reason request --yes');
@@ -62,7 +62,7 @@ describe('a command that names an event', () => {
 
 it('events show lists the first twenty events that share a part of their ID, and counts the others', async () => {
   const provider = hmac({ ...SHOP, id: [['$.id', '$.order']] });
-  const h = await aHistory({ sources: defineSources({ woo: { provider, on: { paid: async () => {} } } }) });
+  const h = await createTestSystem({ sources: defineSources({ woo: { provider, on: { paid: async () => {} } } }) });
   for (let n = 0; n < 22; n += 1) await h.deliver(`d${n}`, 'paid', { order: '1001' }, 'woo');
 
   for (const name of ['1001', 'woo 1001']) {

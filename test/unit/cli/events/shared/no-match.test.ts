@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HISTORY } from '../../../../../lambda/contract.ts';
 import { toIso } from '../../../../../lambda/core/time.ts';
 import { aBadRelease, aLedger, TENFOLD } from '../../../../support/history/a-bad-release.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 /** One processed, ignored, failed and parked event, and a deployed repair. */
 async function aMixedHistory() {
@@ -42,7 +42,7 @@ describe('a filter that matches nothing', () => {
   });
 
   it('does not deny that a tag exists if only the status excludes its events', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
 
     const { notes } = await h.run('events park --tag cus_7 --yes');
@@ -52,7 +52,7 @@ describe('a filter that matches nothing', () => {
   });
 
   it('names the period that has events', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1');
     const first = toIso(h.clock.now());
     await h.deliver('e2');
@@ -72,7 +72,7 @@ describe('a filter that matches nothing', () => {
   });
 
   it('reads at most one page more, and shows ten values', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliverBatch(Array.from({ length: 101 }, (_, n) => ({ id: `e${n}`, type: 'paid', customer: `cus_${n}` })));
     await h.workAll();
 
@@ -123,7 +123,7 @@ it.each([
 it.each(['events list', 'events erase --reason asked --yes', 'dlq list'])(
   '%s --tag counts the untagged events that its other filters leave, except erased ones and probes',
   async (line) => {
-    const h = await aHistory({ tags: () => [] });
+    const h = await createTestSystem({ tags: () => [] });
     for (const id of ['e1', 'e2', 'erased']) await h.deliver(id);
     await h.deliver('probe', 'oncehook.doctor');
     await h.deliver('e3', 'paid', {}, 'lenient');
@@ -136,7 +136,7 @@ it.each(['events list', 'events erase --reason asked --yes', 'dlq list'])(
 );
 
 it('still searches by tag if the events without tags cannot be counted', async () => {
-  const h = await aHistory();
+  const h = await createTestSystem();
   await h.deliver('e1');
   h.stage.intercept(({ input }) =>
     Object(input).IndexName === HISTORY.timeIndex ? { before: new Error('unavailable') } : undefined,

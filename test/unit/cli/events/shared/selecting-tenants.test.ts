@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readBacklog } from '../../../../../cli/records/waiting.ts';
 import { newRecord } from '../../../../../lambda/core/history/history-record.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 import { EVENTS } from '../../../../support/receiver.ts';
 import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
 
@@ -99,7 +99,7 @@ describe('an event ID', () => {
   });
 
   it('needs no definitions on a stack without tenants', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('1001');
     h.deployment.sources = () => expect.unreachable();
 

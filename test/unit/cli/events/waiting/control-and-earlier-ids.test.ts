@@ -6,7 +6,7 @@ import { hours } from '../../../../../lambda/core/time.ts';
 import { defineSources, hmac } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
-import { aHistory } from '../../../../support/history/a-history.ts';
+import { createTestSystem } from '../../../../support/history/test-system.ts';
 
 describe('a batch entry without an ID', () => {
   async function aBatchSource() {
@@ -16,7 +16,9 @@ describe('a batch entry without an ID', () => {
       handler.applied += 1;
     };
     const provider = hmac({ ...SHOP, id: 'body-hash', batch: '$.events' });
-    const h = await aHistory({ sources: defineSources({ usage: { provider, process: 'queued', on: { used } } }) });
+    const h = await createTestSystem({
+      sources: defineSources({ usage: { provider, process: 'queued', on: { used } } }),
+    });
     const workLater = async (): Promise<void> => {
       h.clock.advance(hours(1));
       await h.workAll();
@@ -67,7 +69,7 @@ it.each(['retry', 'park'])(
   async (command) => {
     // The first release used `null` as this event's ID. Its current ID is the hash of its body.
     const body = JSON.stringify({ id: 'null', type: 'failing' });
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('template', 'broken', {}, 'private');
     const [template] = await h.items(TABLES.inbox);
     const identity = { id: { S: 'shop#null' }, source: { S: 'shop' }, eventId: { S: 'null' } };

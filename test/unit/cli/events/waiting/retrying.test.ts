@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { hours, seconds } from '../../../../../lambda/core/time.ts';
 import { defineSources, hmac, Permanent, RetryLater } from '../../../../../lambda/oncehook.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
-import { noise } from '../../../../support/history/a-history.ts';
 import { anOutage } from '../../../../support/history/an-outage.ts';
+import { noise } from '../../../../support/history/test-system.ts';
 import { EVENTS, MAX_ATTEMPTS } from '../../../../support/receiver.ts';
 
 const RETRY_ALL = 'events retry --all --yes';

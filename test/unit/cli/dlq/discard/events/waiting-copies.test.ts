@@ -6,8 +6,8 @@ import { seconds } from '../../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
 import { outcomeOfRow } from '../../../../../../lambda/reconcile/event-status.ts';
 import { aBadRelease, credit } from '../../../../../support/history/a-bad-release.ts';
-import { aHistory } from '../../../../../support/history/a-history.ts';
 import { anOutage } from '../../../../../support/history/an-outage.ts';
+import { createTestSystem } from '../../../../../support/history/test-system.ts';
 import type { Call } from '../../../../../support/memory-dynamodb/interception.ts';
 import { DEAD_LETTERS, EVENTS } from '../../../../../support/receiver.ts';
 import { aParkedEvent, DISCARD } from '../../../../history/a-parked-event.ts';
@@ -229,7 +229,7 @@ describe('dlq discard', () => {
   });
 
   it('creates no row, and then says that waiting copies were not stopped', async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.deliver('e1', 'new', {}, 'keeping');
     await h.workAll();
 
@@ -240,7 +240,7 @@ describe('dlq discard', () => {
   });
 
   it("leaves a whole batch's row alone", async () => {
-    const h = await aHistory();
+    const h = await createTestSystem();
     await h.sendSigned('batch', { body: '[{"id":"e1"},7]' });
     await h.workAll();
     const rows = await h.items('inbox');
