@@ -59,7 +59,7 @@ const addReceiver = (scope: Construct, id = 'Hooks') =>
   });
 
 /** A stack that is marked as having a receiver, which is much faster than having one. */
-function aShop(scope: Construct = anApp(), id = 'Shop', props: StackProps = {}): Stack {
+function aMarkedStack(scope: Construct = anApp(), id = 'Shop', props: StackProps = {}): Stack {
   const stack = new Stack(scope, id, props);
   new Topic(stack, 'Topic').node.addMetadata('oncehook', { v: 1 });
   return stack;
@@ -113,7 +113,7 @@ describe('a package', () => {
   });
 
   it('names every file but the manifest by its content, and lists them all', async () => {
-    const stack = aShop(anApp(), 'Shop', { tags: { team: 'billing' } });
+    const stack = aMarkedStack(anApp(), 'Shop', { tags: { team: 'billing' } });
     const { s3ObjectKey } = new Asset(stack, 'Site', { path: aFolderWith({ a: 'a' }), assetHash: 'fixed' });
     new CfnOutput(stack, 'Key', { value: s3ObjectKey });
     new CfnParameter(stack, 'Table');
@@ -139,7 +139,9 @@ describe('a package', () => {
   });
 
   it("has the tags of Tags.of() in its template, but not those of the stack's tags prop", async () => {
-    const stack = aShop(anApp({ '@aws-cdk/core:explicitStackTags': true }), 'Shop', { tags: { team: 'billing' } });
+    const stack = aMarkedStack(anApp({ '@aws-cdk/core:explicitStackTags': true }), 'Shop', {
+      tags: { team: 'billing' },
+    });
     Tags.of(stack).add('app', 'shop');
 
     const { Resources } = (await pack(stack)).template();
@@ -148,7 +150,7 @@ describe('a package', () => {
   });
 
   it('has a stack policy that denies only replacing or deleting a table', async () => {
-    const { text, manifest } = await pack(aShop());
+    const { text, manifest } = await pack(aMarkedStack());
 
     expect(JSON.parse(text(manifest().stackPolicy)).Statement).toEqual([
       { Effect: 'Allow', Principal: '*', Action: 'Update:*', Resource: '*' },
@@ -168,7 +170,7 @@ describe('a package', () => {
     ['an account and a Region', () => ({ env: ENV })],
     ['another synthesizer', () => ({ synthesizer: new CliCredentialsStackSynthesizer({ bucketPrefix: 'shop/' }) })],
   ])('uses its own bucket in URLs and grants, for a stack with %s', async (_, props) => {
-    const stack = aShop(anApp(), 'Shop', props());
+    const stack = aMarkedStack(anApp(), 'Shop', props());
     const asset = new Asset(stack, 'Prices', { path: join(aFolderWith({ 'prices.csv': '1,2' }), 'prices.csv') });
     asset.grantRead(new Role(stack, 'Reader', { assumedBy: new AccountRootPrincipal() }));
     new CfnOutput(stack, 'Url', { value: asset.s3ObjectUrl });
@@ -186,7 +188,7 @@ describe('a package', () => {
   });
 
   it.each([{}, { env: ENV }])("passes its bucket to the app's nested stacks, with %j", async (props) => {
-    const stack = aShop(anApp(), 'Shop', props);
+    const stack = aMarkedStack(anApp(), 'Shop', props);
     addReceiver(new NestedStack(stack, 'Inner'));
 
     const { text, manifest, template, noted } = await pack(stack);
@@ -206,7 +208,7 @@ describe('a package', () => {
     [{ region: ENV.region }, { 'AWS::Region': ENV.region }],
     [ENV, { 'AWS::AccountId': ENV.account, 'AWS::Region': ENV.region }],
   ])('makes CloudFormation reject a deployment outside the env %j', async (env, required) => {
-    const stack = aShop(anApp(), 'Shop', { env });
+    const stack = aMarkedStack(anApp(), 'Shop', { env });
     new CfnRule(stack, 'Own').addAssertion(Fn.conditionEquals('a', 'a'), 'Always true');
 
     const { Own, PackageEnvironment } = (await pack(stack)).template().Rules;
@@ -221,9 +223,9 @@ describe('a package', () => {
   });
 
   it('keeps the files of an earlier package in its folder', async () => {
-    const earlier = await pack(aShop());
+    const earlier = await pack(aMarkedStack());
     const { template } = earlier.manifest();
-    const changed = aShop();
+    const changed = aMarkedStack();
     new Topic(changed, 'Another');
 
     const { manifest, out } = await pack(changed, [], earlier.out);
@@ -237,10 +239,10 @@ describe('a package', () => {
     ['Shop (account 111122223333, Region any)', 'Shop', { env: { account: ENV.account } }],
     ['Shop (account any, Region eu-central-1)', 'Shop', { env: { region: ENV.region } }],
   ])("writes nothing for %s to the folder of another stack's package", async (stack, id, props) => {
-    const earlier = await pack(aShop());
+    const earlier = await pack(aMarkedStack());
     const before = [earlier.manifest(), readdirSync(earlier.out)];
 
-    const { code, noted, manifest, out } = await pack(aShop(anApp(), id, props), [], earlier.out);
+    const { code, noted, manifest, out } = await pack(aMarkedStack(anApp(), id, props), [], earlier.out);
 
     expect([code, manifest(), readdirSync(out)]).toEqual([1, ...before]);
     expect(noted).toEqual([
@@ -249,7 +251,7 @@ describe('a package', () => {
   });
 
   it("does not overwrite another tool's manifest", async () => {
-    const { code, noted, text } = await pack(aShop(), [], aFolderWith({ 'manifest.json': '{}' }));
+    const { code, noted, text } = await pack(aMarkedStack(), [], aFolderWith({ 'manifest.json': '{}' }));
 
     expect([code, text('manifest.json')]).toEqual([1, '{}']);
     expect(noted).toEqual([expect.stringContaining('is not the manifest of a package')]);
@@ -260,8 +262,8 @@ describe('the choice of a stack', () => {
   function twoStages(): App {
     const app = anApp();
     new Topic(new Stack(app, 'Data'), 'Topic');
-    aShop(new Stage(app, 'Test'));
-    aShop(new Stage(app, 'Live', { env: ENV }));
+    aMarkedStack(new Stage(app, 'Test'));
+    aMarkedStack(new Stage(app, 'Live', { env: ENV }));
     return app;
   }
 
@@ -269,7 +271,7 @@ describe('the choice of a stack', () => {
     const app = anApp();
     new Topic(new Stack(app, 'Data'), 'Topic');
 
-    expect((await pack(aShop(app))).manifest().stack).toBe('Shop');
+    expect((await pack(aMarkedStack(app))).manifest().stack).toBe('Shop');
   });
 
   it.each(['Live/Shop', 'Live-Shop'])('accepts %s, and prints the stack with its context', async (name) => {
@@ -291,7 +293,7 @@ describe('the choice of a stack', () => {
 
 describe('oncehook package rejects', () => {
   it('a container image', async () => {
-    const stack = aShop();
+    const stack = aMarkedStack();
     new DockerImageAsset(stack, 'Image', { directory: aFolderWith({ Dockerfile: 'FROM scratch' }) });
 
     expect(await refusalOf(stack)).toContain('Shop builds a container image');
@@ -305,7 +307,7 @@ describe('oncehook package rejects', () => {
   ])('a %s reference to a stack in %j', async (strength, env) => {
     const app = anApp({ '@aws-cdk/core:defaultCrossStackReferences': strength });
     const { ref } = new CfnTopic(new Stack(app, 'Data', { env, crossRegionReferences: true }), 'Topic');
-    const stack = aShop(app, 'Shop', { env: ENV, crossRegionReferences: true });
+    const stack = aMarkedStack(app, 'Shop', { env: ENV, crossRegionReferences: true });
     new Topic(stack, 'Reader', { displayName: ref });
 
     expect(await refusalOf(stack)).toContain('Shop refers to a resource of the stack Data');
@@ -314,35 +316,39 @@ describe('oncehook package rejects', () => {
   it("a nested stack's reference to another stack", async () => {
     const app = anApp();
     const { tableName } = aTable(new Stack(app, 'Data'), 'Orders', 'id');
-    new Topic(new NestedStack(aShop(app), 'Inner'), 'Reader', { displayName: tableName });
+    new Topic(new NestedStack(aMarkedStack(app), 'Inner'), 'Reader', { displayName: tableName });
 
     expect(await refusalOf(app)).toContain('Shop refers to a resource of the stack Data');
   });
 
   it('a lookup without a cached result, also in a stage', async () => {
-    const stack = aShop(new Stage(anApp(), 'Live', { env: ENV }));
+    const stack = aMarkedStack(new Stage(anApp(), 'Live', { env: ENV }));
     Vpc.fromLookup(stack, 'Vpc', { vpcName: 'shop' });
 
     expect(await refusalOf(stack)).toMatch(/lookup vpc-provider:.* has no cached result.*cdk\.context\.json/);
   });
 
   it("a construct's error", async () => {
-    const stack = aShop();
+    const stack = aMarkedStack();
     Annotations.of(stack).addError('No subnet fits');
 
     expect(await refusalOf(stack)).toContain('Shop: No subnet fits');
   });
 
   it('the assets of the legacy synthesizer', async () => {
-    const stack = aShop(anApp(), 'Shop', { synthesizer: new LegacyStackSynthesizer() });
+    const stack = aMarkedStack(anApp(), 'Shop', { synthesizer: new LegacyStackSynthesizer() });
     new Asset(stack, 'Site', { path: aFolderWith({ a: 'a' }) });
 
     expect(await refusalOf(stack)).toContain('legacy stack synthesizer');
   });
 
   it('a logical ID that it needs', async () => {
-    expect(await refusalOf(new CfnOutput(aShop(), 'PackageTemplate', { value: 'a' }))).toContain('ID PackageTemplate');
-    expect(await refusalOf(new CfnParameter(aShop(), 'AssetBucket'))).toContain('needs the logical ID AssetBucket');
+    expect(await refusalOf(new CfnOutput(aMarkedStack(), 'PackageTemplate', { value: 'a' }))).toContain(
+      'ID PackageTemplate',
+    );
+    expect(await refusalOf(new CfnParameter(aMarkedStack(), 'AssetBucket'))).toContain(
+      'needs the logical ID AssetBucket',
+    );
   });
 });
 
@@ -390,7 +396,7 @@ describe('oncehook package warns about', () => {
     [4096, []],
     [4097, [expect.stringContaining('Report need about 4097 bytes')]],
   ])("a nested stack's function, whose variables have an estimated %i bytes", async (bytes, expected) => {
-    const stack = aShop();
+    const stack = aMarkedStack();
     const nested = new NestedStack(stack, 'Nested');
     // The estimate is 64 bytes for the ARN, and 15 for the Region.
     const text = 'é'.repeat(100) + 'x'.repeat(bytes - 200 - 64 - 15 - '{"A":"","B":""}'.length);
@@ -402,7 +408,7 @@ describe('oncehook package warns about', () => {
 
   it('a stack that must only be deployed first, and accepts an import from outside the app', async () => {
     const app = anApp();
-    const stack = aShop(app);
+    const stack = aMarkedStack(app);
     stack.node.addDependency(new Topic(new Stack(app, 'Data'), 'Topic'));
     new Topic(stack, 'Reader', { displayName: Fn.importValue('shared-name') });
 
@@ -410,7 +416,7 @@ describe('oncehook package warns about', () => {
   });
 
   it("a construct's warning, and settings that are not part of a template", async () => {
-    const stack = aShop(anApp(), 'Shop', { terminationProtection: true });
+    const stack = aMarkedStack(anApp(), 'Shop', { terminationProtection: true });
     Annotations.of(stack).addWarningV2('alarms', 'Alarms notify nobody.');
 
     expect(await warningsOf(stack)).toEqual([
@@ -461,7 +467,7 @@ describe('synthesis for a package', () => {
 
   it('explains a lookup in a stack without an account', async () => {
     const message = await Promise.resolve()
-      .then(() => Vpc.fromLookup(aShop(), 'Vpc', { vpcName: 'shop' }))
+      .then(() => Vpc.fromLookup(aMarkedStack(), 'Vpc', { vpcName: 'shop' }))
       .catch(String);
     const project = aProject(`throw new Error(${JSON.stringify(message)})`);
     const operator = anOperator({ synthesize: (values, use) => synthesizeApp(project, values, use) });

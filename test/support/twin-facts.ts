@@ -46,7 +46,7 @@ const BY_SHOP: OrderRule = { resource: ({ body }) => Object(body).shop, sequence
 export const A: Payment = { shop: 'a', order: '1001', amount: 100 };
 export const B: Payment = { shop: 'b', order: '1001', amount: 7000 };
 
-export async function aShop(books: Books) {
+export async function aTwinLedger(books: Books) {
   const h = await aLedger();
   const deploy = (
     name: NameChange,
@@ -82,7 +82,7 @@ export async function aShop(books: Books) {
 }
 
 export function describeFacts(title: string, openBooks: () => Promise<Books>): void {
-  const open = async () => aShop(await openBooks());
+  const open = async () => aTwinLedger(await openBooks());
 
   describe(title, () => {
     describe.each<[string, Payment[], string[], object, object]>([

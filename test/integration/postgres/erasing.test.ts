@@ -2,7 +2,7 @@
 import { Pool } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import { fromPg, postgres } from '../../../lambda/postgres.ts';
-import { ANN, aShop, ERASE_ANN } from '../../support/history/a-buyer.ts';
+import { ANN, anUntaggedMailer, ERASE_ANN } from '../../support/history/a-buyer.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
@@ -14,7 +14,7 @@ it('discards an event that committed before a crash only with --possibly-applied
   const pool = new Pool({ connectionString: urlOf(servers().port) });
   onTestFinished(() => pool.end());
   const paid = postgres(() => fromPg(pool)).handler(async (_event, work) => void work.emit('receipt', { to: ANN }));
-  const m = await aShop();
+  const m = await anUntaggedMailer();
   m.release('sql', { on: { paid }, process: 'queued' });
   await m.buy('e1');
   const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });

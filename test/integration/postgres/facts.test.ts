@@ -4,7 +4,7 @@ import { fromPg, postgres } from '../../../lambda/postgres.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
-import { A, aShop, B, type Books, describeFacts } from '../../support/twin-facts.ts';
+import { A, aTwinLedger, B, type Books, describeFacts } from '../../support/twin-facts.ts';
 
 const servers = useServers();
 
@@ -37,7 +37,7 @@ describeFacts('a SQL handler that names its change in prepare', () => openBooks(
 describeFacts('a SQL handler that names its change in apply', () => openBooks('apply'));
 
 it("compares with the digests in a holder's record until it is marked in DynamoDB", async () => {
-  const h = await aShop(await openBooks('apply'));
+  const h = await aTwinLedger(await openBooks('apply'));
   const committed = Promise.withResolvers<void>();
   h.stage.intercept(({ name }) => {
     if (name !== 'TransactWriteItemsCommand') return undefined;
@@ -54,7 +54,7 @@ it("compares with the digests in a holder's record until it is marked in DynamoD
 });
 
 it('compares with the facts of a DynamoDB handler that it replaced', async () => {
-  const h = await aShop(await openBooks('apply'));
+  const h = await aTwinLedger(await openBooks('apply'));
   h.release('dynamodb', {
     on: {
       async paid(_event, work) {

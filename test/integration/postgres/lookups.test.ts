@@ -14,7 +14,7 @@ const servers = useServers();
 type Prepare = (input: unknown, work: Pick<Work, 'step'>) => Promise<unknown>;
 
 /** Each event, or its message in a limited topic, runs `prepare` and then adds one to a balance. */
-async function aShop(kind: 'event' | 'message', prepare: Prepare) {
+async function anInvoicer(kind: 'event' | 'message', prepare: Prepare) {
   await resetDatabase(servers());
   const db = entry.postgres(() => PG.open(entry, { connectionString: urlOf(servers().port), max: 2 }));
   const apply = async (_input: unknown, work: { readonly tx: Parameters<typeof PG.credit>[0] }, _prepared: unknown) =>
@@ -59,7 +59,7 @@ function aSlowList(now: () => number) {
 describe.each(['event', 'message'] as const)("the retry of a SQL %s waits a minute for its step's lookup", (kind) => {
   it("if DynamoDB has refused the step's record", async () => {
     const { invoices, issue, alreadyDone } = aSlowList((): number => shop.now());
-    const shop = await aShop(kind, (_input, work) => work.step('invoice', issue, { alreadyDone }));
+    const shop = await anInvoicer(kind, (_input, work) => work.step('invoice', issue, { alreadyDone }));
     shop.stage.intercept(({ input }) =>
       shop.now() === invoices[0] && JSON.stringify(input).includes('"#step"')
         ? { before: sdkError('ThrottlingException') }
@@ -71,7 +71,7 @@ describe.each(['event', 'message'] as const)("the retry of a SQL %s waits a minu
 });
 
 it('reports a lookup that returns null in each message, also after a wait for a slot', async () => {
-  const shop = await aShop('message', (_input, work) =>
+  const shop = await anInvoicer('message', (_input, work) =>
     work.step('invoice', async () => null, { alreadyDone: async () => null }),
   );
 

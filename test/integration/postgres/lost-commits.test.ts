@@ -18,7 +18,7 @@ const RECORDS = 'oncehook.oncehook_events';
 const sql = (text: string) => runSql(servers(), text);
 const failure = (message: string) => ({ code: 1, lost: [], stderr: expect.stringContaining(message) });
 
-async function aShop(ageDays = 0) {
+async function aSqlReceiver(ageDays = 0) {
   await resetDatabase(servers());
   const pool = ambient(new pg.Pool({ connectionString: urlOf(servers().port) }));
   const db = postgres(() => fromPg(pool));
@@ -65,7 +65,7 @@ async function aShop(ageDays = 0) {
 }
 
 it('lists the lost commits of batches, tenants, wrapped routes, messages and repairs, and no kept one', async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   for (const id of ['kept', 'lost']) {
     await m.send(`${id}-wrapped`, 'wrapped');
     await m.send(`${id}-plain`, 'plain');
@@ -97,7 +97,7 @@ it('lists the lost commits of batches, tenants, wrapped routes, messages and rep
 });
 
 it('lists a lost replay, and a lost event until a replay has applied it', async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   for (const id of ['replayed', 'recovered', 'parked', 'kept']) await m.send(id);
   for (const id of ['1', '2']) await m.send(id, 'ordered');
   await sql(`delete from ${RECORDS} where key in ('shop#recovered', 'shop#parked', 'shop#1')`);
@@ -114,7 +114,7 @@ it.each([
   ['twin', 'replay'],
   ['replay', 'twin'],
 ])('a lost payment is credited once by its %s and then its %s', async (...order) => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   await sql('drop table if exists credited; create table credited (id serial)');
   await m.send('lost', 'named');
   await sql(`delete from credited; delete from ${RECORDS}`);
@@ -128,14 +128,14 @@ it.each([
 });
 
 it('accepts the records that another inbox wrote', async () => {
-  const [first, second] = [await aShop(), await aShop()];
+  const [first, second] = [await aSqlReceiver(), await aSqlReceiver()];
   for (const m of [first, second]) for (const type of ['paid', 'wrapped']) await m.send(type, type);
 
   expect(await second.list()).toMatchObject({ code: 0, lost: [], stderr: expect.stringContaining('2 checked') });
 });
 
 it('checks more commits than one query holds', async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   await m.send('kept');
   const [row] = await m.stage.items('inbox');
   for (let n = 0; n < 1001; n += 1) await m.stage.put('inbox', { ...row, id: `shop#${n}` });
@@ -144,7 +144,7 @@ it('checks more commits than one query holds', async () => {
 });
 
 it('reports a START that is too late, or has no time zone', async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   await m.send('lost');
   await sql(`delete from ${RECORDS}`);
   await m.send('kept');
@@ -155,7 +155,7 @@ it('reports a START that is too late, or has no time zone', async () => {
 });
 
 it('rejects a START before the dedup window, and does not count a pruned record as lost', async () => {
-  const m = await aShop(14.25);
+  const m = await aSqlReceiver(14.25);
   await m.send('pruned');
   await sql(`delete from ${RECORDS}`);
   m.clock.advance(days(0.5));
@@ -166,7 +166,7 @@ it('rejects a START before the dedup window, and does not count a pruned record 
 });
 
 it("rejects a START before the 30 days of a route's records, although the inbox keeps its rows", async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   await m.send('kept', 'wrapped');
   for (const { expiresAt: _expiresAt, ...row } of await m.stage.items('inbox')) await m.stage.put('inbox', row);
 
@@ -174,7 +174,7 @@ it("rejects a START before the 30 days of a route's records, although the inbox 
 });
 
 it('fails without a list if it cannot read all of the inbox', async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   for (const id of ['a', 'b']) await m.send(id);
   await sql(`delete from ${RECORDS}`);
   const [row = {}] = await m.stage.items('inbox');
@@ -190,7 +190,7 @@ it('fails without a list if it cannot read all of the inbox', async () => {
 });
 
 it('fails without a list if it cannot read all of the records', async () => {
-  const m = await aShop();
+  const m = await aSqlReceiver();
   await m.send('kept');
   await sql(`grant usage on schema oncehook to limited; grant select on ${RECORDS} to limited;
     alter table ${RECORDS} enable row level security`);

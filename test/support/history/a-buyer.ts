@@ -24,7 +24,7 @@ export const LEAKING = {
 };
 
 /** A mailer whose source `ledger` sets no tags. */
-export async function aShop(options: Parameters<typeof aMailer>[0] = {}) {
+export async function anUntaggedMailer(options: Parameters<typeof aMailer>[0] = {}) {
   const m = await aMailer(options);
   m.release('bad', { ...LEAKING, tags: () => [] });
   const text = (bytes: Uint8Array): string => Buffer.from(bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString();
@@ -67,7 +67,7 @@ export async function aShop(options: Parameters<typeof aMailer>[0] = {}) {
  * failing receipt and one without an attempt. Joann has a parked event and a failing receipt.
  */
 export async function aBuyer(options: Parameters<typeof aMailer>[0] = {}) {
-  const m = await aShop(options);
+  const m = await anUntaggedMailer(options);
   await m.buy('ancient', 'broken');
   await m.passDays(15);
   m.api.fail((to) => new Permanent(`no mailbox ${to}`));

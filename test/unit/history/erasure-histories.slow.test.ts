@@ -3,13 +3,13 @@ import { expect, it } from 'vitest';
 import { hours } from '../../../lambda/core/time.ts';
 import { hmac, Permanent } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { ANN, aShop, ERASE_ANN, LEAKING } from '../../support/history/a-buyer.ts';
+import { ANN, anUntaggedMailer, ERASE_ANN, LEAKING } from '../../support/history/a-buyer.ts';
 import { seededRandom } from '../../support/simulated-time.ts';
 
 const SEEDS = Array.from({ length: 16 }, (_, n) => n + 1);
 
 it.each(SEEDS)('seed %i discards only what is selected, and exits with 0 only if nothing is left', async (seed) => {
-  const m = await aShop();
+  const m = await anUntaggedMailer();
   const random = seededRandom(seed);
   const pick = <T>(...choices: readonly [T, ...T[]]): T => choices[Math.floor(random() * choices.length)] ?? choices[0];
   const definition = {
@@ -124,7 +124,7 @@ it('ends as an uninterrupted run does when it is killed at any request and repea
 }, async () => {
   const command = `${ERASE_ANN} --whole-batch`;
   async function aBatchOfAnn() {
-    const m = await aShop();
+    const m = await anUntaggedMailer();
     m.release('bad', { ...LEAKING, provider: hmac({ ...SHOP, batch: '$' }) });
     const send = (...entries: readonly object[]) => m.sendSigned('ledger', { body: JSON.stringify(entries) });
     await send({ id: 'bob', type: 'paid' }, { id: 'failing', type: 'failing', email: ANN });

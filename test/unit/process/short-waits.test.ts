@@ -21,7 +21,7 @@ const sources = defineSources({
   asking: { provider, on: { add }, onFailure: 'ask-provider' },
 });
 
-async function aShop() {
+async function aWaitingReceiver() {
   const receiver = await createReceiver(sources, { own: ['s'], asking: ['s'] });
   const send = (type: string, source = 'own') =>
     receiver.sendSigned(source, { body: JSON.stringify({ id: 'e1', type }) });
@@ -42,7 +42,7 @@ describe('contention on a DynamoDB item', () => {
   ])(
     'that causes %s queues the event within two seconds, and does not count as an attempt',
     async (_cause, type, command, before) => {
-      const { stage, send, elapsed, clock, work, outcomes } = await aShop();
+      const { stage, send, elapsed, clock, work, outcomes } = await aWaitingReceiver();
       let rejected = 0;
       stage.intercept(({ name }) => {
         if (name !== command) return undefined;
@@ -76,7 +76,7 @@ describe('contention on a DynamoDB item', () => {
   });
 
   it("causes a retry in the same invocation under onFailure: 'ask-provider', which has no queue", async () => {
-    const { stage, send, elapsed, outcomes } = await aShop();
+    const { stage, send, elapsed, outcomes } = await aWaitingReceiver();
     stage.intercept(({ name }) =>
       name === COMMIT && elapsed() < 5000 ? { before: cancelled('TransactionConflict') } : undefined,
     );
@@ -88,7 +88,7 @@ describe('contention on a DynamoDB item', () => {
 });
 
 it('queues the event after the first inbox request times out, without retrying it', async () => {
-  const { stage, send, elapsed, clock, outcomes } = await aShop();
+  const { stage, send, elapsed, clock, outcomes } = await aWaitingReceiver();
   stage.intercept(() => {
     clock.advance(2000);
     return { before: sdkError('TimeoutError') };

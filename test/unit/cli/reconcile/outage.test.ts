@@ -19,7 +19,7 @@ const OTHER_TYPE = 'customer.created';
 const RESEND = ['--resend', '--yes'];
 
 /** A provider and a real receiver, whose handler adds 1 to a balance. GitHub's webhook is an App's. */
-async function aShop(name: 'stripe' | 'github' = 'stripe', createdAt?: EpochMs) {
+async function aReconciledReceiver(name: 'stripe' | 'github' = 'stripe', createdAt?: EpochMs) {
   scene = await aProvider(name);
   const { api, clock, deployment, inspection } = scene;
   inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: '14' });
@@ -76,7 +76,7 @@ function setEndpoints(...endpoints: readonly object[]): void {
 
 describe('after nine days of a wrong Stripe secret, reconcile', () => {
   it('resends only its period, and exits 2 until the printed command has recovered the rest', async () => {
-    const { receive, lose, reconcile, follow, balance } = await aShop();
+    const { receive, lose, reconcile, follow, balance } = await aReconciledReceiver();
     await receive(217);
     lose(10, 40, 80, 110, 216);
 
@@ -94,7 +94,7 @@ describe('after nine days of a wrong Stripe secret, reconcile', () => {
   });
 
   it('warns about manual credits before the confirmation, even if its period covers the outage', async () => {
-    const { receive, lose, reconcile } = await aShop();
+    const { receive, lose, reconcile } = await aReconciledReceiver();
     await receive(217);
     lose(216);
 
@@ -102,7 +102,7 @@ describe('after nine days of a wrong Stripe secret, reconcile', () => {
   });
 
   it('says how to continue after a resend that was rejected too', async () => {
-    const { lose, reconcile } = await aShop();
+    const { lose, reconcile } = await aReconciledReceiver();
     lose(10);
     scene.api.onResend = async () => {};
 
@@ -111,7 +111,7 @@ describe('after nine days of a wrong Stripe secret, reconcile', () => {
   });
 
   it('finds the outage from an empty period with --resend, and reports it as a gap in JSON', async () => {
-    const { receive, lose, reconcile } = await aShop();
+    const { receive, lose, reconcile } = await aReconciledReceiver();
     await receive(217);
     lose(216);
 
@@ -123,7 +123,7 @@ describe('after nine days of a wrong Stripe secret, reconcile', () => {
   });
 
   it('prints the period that turns unconfirmed events into missing ones', async () => {
-    const { receive, lose, reconcile, follow, balance } = await aShop();
+    const { receive, lose, reconcile, follow, balance } = await aReconciledReceiver();
     await receive(240);
     lose(200);
 
@@ -135,7 +135,7 @@ describe('after nine days of a wrong Stripe secret, reconcile', () => {
 });
 
 it('ten minutes of a wrong GitHub App secret are recovered, up to the last second', async () => {
-  const { receive, reconcile, follow, balance } = await aShop('github');
+  const { receive, reconcile, follow, balance } = await aReconciledReceiver('github');
   await receive(0.25);
   scene.remember(...[0, 0.5, 3, 8, 10].map((count) => ({ at: plus(T0, -count * MINUTE) })));
 
@@ -157,7 +157,7 @@ describe.each([
     ['idle', []],
     ['healthy', [0.5]],
   ])('exits 0 and reads no further back if the receiver is %s', async (_state, times) => {
-    const { receive, lose, reconcile } = await aShop(name);
+    const { receive, lose, reconcile } = await aReconciledReceiver(name);
     for (const time of times) await receive(time);
     lose(30);
     // This event is in flight at Stripe, or in the queue after GitHub delivered it.
@@ -171,7 +171,7 @@ describe.each([
   });
 
   it.each([[[]], [[2, 0.5]]])('exits 0 with --resend after events at the hours %j', async (times) => {
-    const { receive, reconcile } = await aShop(name);
+    const { receive, reconcile } = await aReconciledReceiver(name);
     for (const time of times) await receive(time);
 
     const { code, next } = await reconcile(...args, '--last', '1h', ...RESEND);
@@ -185,7 +185,7 @@ describe('the search for the start of an outage', () => {
     [5 * MINUTE, 0],
     [5 * MINUTE + 1, 2],
   ])('after events that took %i ms exits %i', async (delayMs, code) => {
-    const { receive, lose, reconcile } = await aShop();
+    const { receive, lose, reconcile } = await aReconciledReceiver();
     lose(40);
     await receive(30, delayMs);
     await receive(1, delayMs);
@@ -194,7 +194,7 @@ describe('the search for the start of an outage', () => {
   });
 
   it('passes an event whose row was written for an earlier one with the same ID', async () => {
-    const { receive, lose, reconcile } = await aShop();
+    const { receive, lose, reconcile } = await aReconciledReceiver();
     await receive(30, -20 * 60 * MINUTE);
     lose(40);
 
@@ -202,7 +202,7 @@ describe('the search for the start of an outage', () => {
   });
 
   it('does not count unhandled, parked or delivered events as lost', async () => {
-    const { reconcile } = await aShop();
+    const { reconcile } = await aReconciledReceiver();
     scene.remember({ at: ago(30) }, { at: ago(31), type: 'customer.updated' }, { at: ago(32), isAcknowledged: true });
     scene.queues.eventsDlq.put(expired('evt_1', 'stripe'));
 
@@ -217,7 +217,7 @@ describe('the search for the start of an outage', () => {
     ['the start of the dedup window', 'stripe', [], 335],
     ["the limit of GitHub's retention", 'github', ['--endpoint', 'app/hook'], 72],
   ] as const)('stops at %s, and prints a period that stays within it', async (limit, name, args, hoursAgo) => {
-    const { lose, reconcile, follow, balance } = await aShop(name, hoursAgo === 51 ? ago(51) : undefined);
+    const { lose, reconcile, follow, balance } = await aReconciledReceiver(name, hoursAgo === 51 ? ago(51) : undefined);
     lose(hoursAgo - 0.5, hoursAgo + 0.25);
 
     const { code, said, next } = await reconcile(...args, ...RESEND);
@@ -234,7 +234,7 @@ describe('the search for the start of an outage', () => {
   ])(
     'exits $code after $unhandled unhandled events and late ones at $late',
     async ({ unhandled, late, code, stop }) => {
-      const { receive, reconcile, follow } = await aShop();
+      const { receive, reconcile, follow } = await aReconciledReceiver();
       await receive(40);
       for (const time of late) await receive(time, 60 * MINUTE);
       scene.remember(...Array.from({ length: unhandled }, () => ({ at: ago(30), type: 'customer.updated' })));
@@ -247,7 +247,7 @@ describe('the search for the start of an outage', () => {
   );
 
   it.each([HANDLED.stripe, '*'])('passes events from a working endpoint if the one for %s failed', async (type) => {
-    const { receive, lose, reconcile, follow, balance } = await aShop();
+    const { receive, lose, reconcile, follow, balance } = await aReconciledReceiver();
     setEndpoints({ enabled_events: [type] }, { enabled_events: [OTHER_TYPE] });
     await receive(217);
     await receive(30, 1000, OTHER_TYPE);
@@ -274,7 +274,7 @@ describe('the search for the start of an outage', () => {
   });
 
   it('suspects no earlier loss if the period includes an event from before the outage', async () => {
-    const { receive, lose, reconcile } = await aShop();
+    const { receive, lose, reconcile } = await aReconciledReceiver();
     await receive(20);
     lose(10);
 
@@ -296,7 +296,7 @@ describe('the search for the start of an outage', () => {
   });
 
   it('prints a period without forgotten events if losses reach the start of the window', async () => {
-    const { lose, reconcile, follow } = await aShop();
+    const { lose, reconcile, follow } = await aReconciledReceiver();
     lose(...Array.from({ length: 30 }, (_each, n) => 334.75 + n / 60));
 
     const { next } = await reconcile(...RESEND);
@@ -305,7 +305,7 @@ describe('the search for the start of an outage', () => {
   });
 
   it('explains the events from before the stack that its period includes at first', async () => {
-    const { lose, reconcile, follow, balance } = await aShop('stripe', ago(51));
+    const { lose, reconcile, follow, balance } = await aReconciledReceiver('stripe', ago(51));
     lose(50.99, 51.01);
 
     const { said, next } = await reconcile(...RESEND);

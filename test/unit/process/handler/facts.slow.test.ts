@@ -7,7 +7,7 @@ import { EVENT, put, receiverOf } from '../../../support/flows/a-handler-receive
 import { credit } from '../../../support/history/a-bad-release.ts';
 import { aMailer } from '../../../support/history/a-mailer.ts';
 import { isHistoryCall } from '../../../support/history/test-system.ts';
-import { A, aShop, B, type Books, describeFacts } from '../../../support/twin-facts.ts';
+import { A, aTwinLedger, B, type Books, describeFacts } from '../../../support/twin-facts.ts';
 
 const booksWith = (step?: (key: string) => Promise<void>): Books => ({
   handlerOf: (name) => async (event, work) => {
@@ -22,7 +22,7 @@ describeFacts('a DynamoDB handler', async () => booksWith());
 
 it('makes no further request for facts, except one read in an empty run', async () => {
   async function requestsOf(more: object) {
-    const h = await aShop(booksWith());
+    const h = await aTwinLedger(booksWith());
     const counts = [];
     for (const [n, payment] of [A, A, B, { ...A, order: '2', isPaid: false }].entries()) {
       const before = h.stage.calls.length;
@@ -38,7 +38,7 @@ it('makes no further request for facts, except one read in an empty run', async 
 
 it('starts no step for a mismatch, even after the name has expired', async () => {
   const keys: string[] = [];
-  const h = await aShop(booksWith(async (key) => void keys.push(key)));
+  const h = await aTwinLedger(booksWith(async (key) => void keys.push(key)));
   await h.pay('first', A);
   await h.passDays(5);
   await h.pay('other', B);
@@ -50,7 +50,7 @@ it('starts no step for a mismatch, even after the name has expired', async () =>
 it("gives concurrent collisions one step key, and runs the loser's step again after the advised clear", async () => {
   const keys: string[] = [];
   const both = Promise.withResolvers<void>();
-  const h = await aShop(booksWith(async (key) => (keys.push(key) === 1 ? both.promise : both.resolve())));
+  const h = await aTwinLedger(booksWith(async (key) => (keys.push(key) === 1 ? both.promise : both.resolve())));
   const statuses = await Promise.all([h.pay('e0', A), h.pay('e1', B)]);
   const loser = `e${statuses.indexOf('parked')}`;
   expect(keys).toEqual([keys[0], keys[0]]);
@@ -70,7 +70,7 @@ it.each([
   const keys = new Set<string>();
   let isDown = true;
   const { handlerOf } = booksWith(async (key) => void keys.add(key));
-  const h = await aShop({
+  const h = await aTwinLedger({
     handlerOf: (name) => async (event, work) => {
       await handlerOf(name)(event, work);
       if (isDown) throw new Error('down');
@@ -95,7 +95,7 @@ it.each([
 async function afterASharedResult() {
   const bank = new Map<string, number>();
   let isDown = true;
-  const h = await aShop({
+  const h = await aTwinLedger({
     handlerOf: (name) => async (event, work) => {
       const payment = Object(event.body);
       name(payment, work);
@@ -236,7 +236,7 @@ it('fits the longest mismatch into a stored error', () => {
 it('does not repeat a call that the remote service made for the parked change, if the advice is followed', async () => {
   const payouts = new Map<string, string>();
   const renamed: string[] = [];
-  const h = await aShop({
+  const h = await aTwinLedger({
     handlerOf: () => async (event, work) => {
       const { shop, amount } = Object(event.body);
       const isRenamed = renamed.includes(`paid:${shop}`);

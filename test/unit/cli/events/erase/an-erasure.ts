@@ -1,8 +1,8 @@
 /** What the tests of `events erase --complete` share. */
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
-import type { aShop } from '../../../../support/history/a-buyer.ts';
+import type { anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 
-export type Shop = Awaited<ReturnType<typeof aShop>>;
+export type Shop = Awaited<ReturnType<typeof anUntaggedMailer>>;
 
 export const DECIDED = '--complete --reason request --yes';
 

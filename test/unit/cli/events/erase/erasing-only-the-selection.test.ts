@@ -5,7 +5,7 @@ import { epochMs, hours } from '../../../../../lambda/core/time.ts';
 import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
-import { ANN, aShop, ERASE_ANN, LEAKING } from '../../../../support/history/a-buyer.ts';
+import { ANN, anUntaggedMailer, ERASE_ANN, LEAKING } from '../../../../support/history/a-buyer.ts';
 import { noise } from '../../../../support/history/test-system.ts';
 import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
 import { DECIDED, statesIn } from './an-erasure.ts';
@@ -15,7 +15,7 @@ it.each([
   ['--payload-value 12345', 'six characters'],
   ['--tag cus_7 --status failed', 'cannot be used with'],
 ])('refuses the selection %s', async (flags, message) => {
-  const m = await aShop();
+  const m = await anUntaggedMailer();
 
   expect(await m.run(`events erase ${flags} ${DECIDED}`)).toMatchObject({
     code: 1,
@@ -27,7 +27,7 @@ describe('a batch', () => {
   const provider = hmac({ ...SHOP, batch: '$' });
 
   async function aBatch(...others: readonly object[]) {
-    const m = await aShop();
+    const m = await anUntaggedMailer();
     m.release('batch', { ...LEAKING, provider, unhandled: 'park' });
     await m.sendSigned('ledger', { body: JSON.stringify([{ id: 'a', type: 'failing', email: ANN }, ...others]) });
     await m.pass(1);
@@ -87,7 +87,7 @@ describe('a batch', () => {
 });
 
 it("does not discard another customer's event whose body an interrupted erasure has removed", async () => {
-  const m = await aShop();
+  const m = await anUntaggedMailer();
   await m.deliver('bob', 'failing', { email: 'bob@example.com', note: noise(40_000) }, 'ledger');
   const { history } = m.services;
   await history?.eraseBody((await history.read('ledger#bob'))?.bodyId ?? '', epochMs(m.clock.now() + hours(1)));

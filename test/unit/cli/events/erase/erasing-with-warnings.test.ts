@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { Handler } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
-import { ANN, aShop, ERASE_ANN } from '../../../../support/history/a-buyer.ts';
+import { ANN, anUntaggedMailer, ERASE_ANN } from '../../../../support/history/a-buyer.ts';
 
 it('counts an event as erased although its row keeps a warning', async () => {
-  const m = await aShop();
+  const m = await anUntaggedMailer();
   const paid: Handler = async (_, work) => {
     work.alsoOnce('payment:undefined');
     return { email: ANN };

@@ -1,6 +1,6 @@
 /** `$(cat ids.txt)` leaves the carriage returns and the byte order mark of a file from Windows in the arguments. */
 import { describe, expect, it } from 'vitest';
-import { aShop } from '../../../../support/history/a-buyer.ts';
+import { anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 
 describe.each([
   ['events erase --reason request --yes --json ledger', 'paid', ''],
@@ -10,7 +10,7 @@ describe.each([
   ['dlq discard --reason request --yes --json --ids', 'broken', 'ledger#'],
 ])('%s', (command, type, prefix) => {
   async function select(stored: readonly string[], ...words: readonly string[]) {
-    const m = await aShop();
+    const m = await anUntaggedMailer();
     for (const id of stored) await m.buy(id, type);
     const { code, printed } = await m.run(command, ...words);
     return [code, ...printed.map((line) => JSON.parse(line).eventId).sort()];
