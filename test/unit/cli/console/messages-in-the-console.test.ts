@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { aMailOutage } from '../../../support/history/a-mail-outage.ts';
 import { mail } from '../../../support/history/a-mailer.ts';
-import { aMailOutage } from '../../history/a-mail-outage.ts';
 
 describe('the console', () => {
   const WHO = { by: 'ada', reason: 'wrong amount' };

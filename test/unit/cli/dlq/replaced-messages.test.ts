@@ -1,7 +1,7 @@
 import { PutItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { CONFIG } from '../../../support/config.ts';
-import { aParkedReceipt, DISCARD, ID, PARK, REDRIVE } from '../../history/a-parked-receipt.ts';
+import { aParkedReceipt, DISCARD, ID, PARK, REDRIVE } from '../../../support/history/a-parked-receipt.ts';
 
 describe('a redrive', () => {
   it('sends the corrected copy, and skips the dead letter that it replaces', async () => {

@@ -3,8 +3,8 @@ import { epochMs, hours, seconds } from '../../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac, Permanent, RetryLater } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
+import { aTenantLedger, failing } from '../../../support/history/a-tenant-ledger.ts';
 import { createTestSystem } from '../../../support/history/test-system.ts';
-import { aTenantLedger, failing } from '../../history/a-tenant-ledger.ts';
 
 const MINUTE = seconds(60);
 

@@ -5,9 +5,9 @@ import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
 import { defineSources, forward, github, hmac, paypal, type Sources, stripe } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
+import { aTenantLedger } from '../../../support/history/a-tenant-ledger.ts';
 import { createTestSystem } from '../../../support/history/test-system.ts';
 import { API_KEY } from '../../../support/provider-api.ts';
-import { aTenantLedger } from '../../history/a-tenant-ledger.ts';
 import { ago, aProvider } from '../reconcile/a-provider.ts';
 
 type Scene = Awaited<ReturnType<typeof anOperatorOfADeployment>>;

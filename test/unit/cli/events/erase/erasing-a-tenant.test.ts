@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
+import { aTenantLedger, book, failing, paid } from '../../../../support/history/a-tenant-ledger.ts';
 import { noise } from '../../../../support/history/test-system.ts';
 import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
-import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
 
 const ERASE = 'events erase --tenant acme --inbox --reason closed';
 

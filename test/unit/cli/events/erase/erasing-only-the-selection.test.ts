@@ -6,8 +6,8 @@ import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
 import { ANN, anUntaggedMailer, ERASE_ANN, LEAKING } from '../../../../support/history/a-buyer.ts';
+import { aTenantLedger, book, failing, paid } from '../../../../support/history/a-tenant-ledger.ts';
 import { noise } from '../../../../support/history/test-system.ts';
-import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
 import { DECIDED, statesIn } from './an-erasure.ts';
 
 it.each([

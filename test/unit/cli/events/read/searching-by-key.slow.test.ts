@@ -5,7 +5,7 @@ import { listEvents } from '../../../../../cli/records/list-events.ts';
 import { searchHistory } from '../../../../../cli/records/search-history.ts';
 import { newRecord } from '../../../../../lambda/core/history/history-record.ts';
 import { indexKeysOf } from '../../../../../lambda/core/history/timeline.ts';
-import { aTenantLedger } from '../../../history/a-tenant-ledger.ts';
+import { aTenantLedger } from '../../../../support/history/a-tenant-ledger.ts';
 
 /**
  * History has `count` records, of which every `nth` belongs to `acme`. They are added to the table's responses, because

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { TABLES } from '../../../../support/config.ts';
-import { aTenantLedger, book, paid } from '../../../history/a-tenant-ledger.ts';
+import { aTenantLedger, book, paid } from '../../../../support/history/a-tenant-ledger.ts';
 
 const REPAIR = 'events repair tenfold --release bad --yes';
 const REPAIRS = { tenfold: { paid: book(-9) }, undo: { paid: book(9) } };

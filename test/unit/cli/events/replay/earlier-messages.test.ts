@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aParkedReceipt, DISCARD, REDRIVE, REPLAY } from '../../../history/a-parked-receipt.ts';
+import { aParkedReceipt, DISCARD, REDRIVE, REPLAY } from '../../../../support/history/a-parked-receipt.ts';
 
 describe.each([
   REPLAY,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readBacklog } from '../../../../../cli/records/waiting.ts';
 import { newRecord } from '../../../../../lambda/core/history/history-record.ts';
+import { aTenantLedger, book, failing, paid } from '../../../../support/history/a-tenant-ledger.ts';
 import { createTestSystem } from '../../../../support/history/test-system.ts';
 import { EVENTS } from '../../../../support/receiver.ts';
-import { aTenantLedger, book, failing, paid } from '../../../history/a-tenant-ledger.ts';
 
 /** Both tenants have the event `1001`, with the same payload and tag. */
 async function twins(handler = book(1)) {

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { epochMs, seconds } from '../../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
 import { aLedger, credit } from '../../../../../support/history/a-bad-release.ts';
+import { aParkedEvent, DISCARD } from '../../../../../support/history/a-parked-event.ts';
 import { anOutage } from '../../../../../support/history/an-outage.ts';
-import { aParkedEvent, DISCARD } from '../../../../history/a-parked-event.ts';
 
 describe.each([false, true])('dlq discard of a duplicate that a redrive has left (history off: %s)', (isOff) => {
   async function aRedrivenEvent(spares = 1) {

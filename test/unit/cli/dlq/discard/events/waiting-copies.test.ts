@@ -6,11 +6,11 @@ import { seconds } from '../../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
 import { outcomeOfRow } from '../../../../../../lambda/reconcile/event-status.ts';
 import { aBadRelease, credit } from '../../../../../support/history/a-bad-release.ts';
+import { aParkedEvent, DISCARD } from '../../../../../support/history/a-parked-event.ts';
 import { anOutage } from '../../../../../support/history/an-outage.ts';
 import { createTestSystem } from '../../../../../support/history/test-system.ts';
 import type { Call } from '../../../../../support/memory-dynamodb/interception.ts';
 import { DEAD_LETTERS, EVENTS } from '../../../../../support/receiver.ts';
-import { aParkedEvent, DISCARD } from '../../../../history/a-parked-event.ts';
 
 const REPLAY = 'events replay app e1 --reason again --yes';
 

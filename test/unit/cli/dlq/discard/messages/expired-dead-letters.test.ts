@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { days } from '../../../../../../lambda/core/time.ts';
 import { CONFIG } from '../../../../../support/config.ts';
-import { aParkedReceipt, DISCARD, ID, PARK, REDRIVE } from '../../../../history/a-parked-receipt.ts';
+import { aParkedReceipt, DISCARD, ID, PARK, REDRIVE } from '../../../../../support/history/a-parked-receipt.ts';
 
 describe('a parked message whose dead letter has expired', () => {
   async function aLostReceipt(age = 15) {

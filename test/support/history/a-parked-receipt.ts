@@ -1,5 +1,5 @@
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
-import { aMailer } from '../../support/history/a-mailer.ts';
+import { aMailer } from './a-mailer.ts';
 
 export const ID = 'ledger#a1#1';
 export const REPLAY = 'events replay ledger a1 --reason wrong --yes';

@@ -1,10 +1,10 @@
 /** Follows the advice for `work-in-step`, with a bank that honors idempotency keys and twins that arrive at any time. */
 import { expect, it } from 'vitest';
-import { hours } from '../../../lambda/core/time.ts';
-import type { Handler } from '../../../lambda/oncehook.ts';
-import { sectionLinkedIn } from '../../support/docs/linked-advice.ts';
-import { aBank } from '../../support/flows/a-bank.ts';
-import { aLedger, credit } from '../../support/history/a-bad-release.ts';
+import { hours } from '../../../../lambda/core/time.ts';
+import type { Handler } from '../../../../lambda/oncehook.ts';
+import { sectionLinkedIn } from '../../../support/docs/linked-advice.ts';
+import { aBank } from '../../../support/flows/a-bank.ts';
+import { aLedger, credit } from '../../../support/history/a-bad-release.ts';
 
 /** The section to which the last paragraph of the advice links. */
 const procedureIn = (advice: string) => sectionLinkedIn(advice.slice(advice.lastIndexOf('node_modules/')));

@@ -1,7 +1,7 @@
 import { seconds } from '../../../lambda/core/time.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
-import { anOutage } from '../../support/history/an-outage.ts';
-import { DEAD_LETTERS } from '../../support/receiver.ts';
+import { DEAD_LETTERS } from '../receiver.ts';
+import { anOutage } from './an-outage.ts';
 
 export const DISCARD = 'dlq discard --id e1 --reason unwanted --by ada --yes';
 

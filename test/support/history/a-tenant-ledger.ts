@@ -1,7 +1,7 @@
 import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
-import { TABLES } from '../../support/config.ts';
-import { aMailer } from '../../support/history/a-mailer.ts';
+import { TABLES } from '../config.ts';
+import { aMailer } from './a-mailer.ts';
 
 /** Adds `amount` to the tenant's account, and emits a receipt. */
 export const book =

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { toIso } from '../../../lambda/core/time.ts';
-import { aParkedReceipt } from './a-parked-receipt.ts';
+import { aParkedReceipt } from '../../support/history/a-parked-receipt.ts';
 
 describe('the emission record', () => {
   it('is absent until a replay, and then keeps the last emission of each message', async () => {

@@ -1,4 +1,4 @@
-import { aMailer } from '../../support/history/a-mailer.ts';
+import { aMailer } from './a-mailer.ts';
 
 /** The mail API is down, and the receipts of `a1` for `cus_a` and `b1` for `cus_b` have failed. */
 export async function aMailOutage(options = {}) {

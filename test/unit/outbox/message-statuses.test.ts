@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aParkedReceipt, DISCARD, PARK } from './a-parked-receipt.ts';
+import { aParkedReceipt, DISCARD, PARK } from '../../support/history/a-parked-receipt.ts';
 
 describe('a discarded message', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
-import { createTestSystem } from '../../support/history/test-system.ts';
+import { decodeSource, encodeSource } from '../../../../lambda/authoring/source-snapshot.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
 
 const RESET = 'sequence reset shop e6 --reason rollback --by ops --yes';
 

@@ -1,10 +1,10 @@
 /** `events erase --complete` among random traffic, and killed at each of its requests. */
 import { expect, it } from 'vitest';
-import { hours } from '../../../lambda/core/time.ts';
-import { hmac, Permanent } from '../../../lambda/oncehook.ts';
-import { SHOP } from '../../support/flows/a-receiver.ts';
-import { ANN, anUntaggedMailer, ERASE_ANN, LEAKING } from '../../support/history/a-buyer.ts';
-import { seededRandom } from '../../support/simulated-time.ts';
+import { hours } from '../../../../../lambda/core/time.ts';
+import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
+import { SHOP } from '../../../../support/flows/a-receiver.ts';
+import { ANN, anUntaggedMailer, ERASE_ANN, LEAKING } from '../../../../support/history/a-buyer.ts';
+import { seededRandom } from '../../../../support/simulated-time.ts';
 
 const SEEDS = Array.from({ length: 16 }, (_, n) => n + 1);
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { HISTORY } from '../../../lambda/contract.ts';
 import { days } from '../../../lambda/core/time.ts';
 import { type OrderRule, Permanent } from '../../../lambda/oncehook.ts';
+import { aTenantLedger, book, failing, paid } from '../../support/history/a-tenant-ledger.ts';
 import { createTestSystem, noise } from '../../support/history/test-system.ts';
 import { returnShortPages } from '../../support/short-pages.ts';
-import { aTenantLedger, book, failing, paid } from './a-tenant-ledger.ts';
 
 /** The tenant `acme` has applied, failed, parked and ignored events, and unconsumed messages. */
 async function anIncident(options?: { isOff: boolean }) {
