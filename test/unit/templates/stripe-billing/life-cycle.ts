@@ -1,5 +1,5 @@
 /** The ways in which a subscription begins and changes, and the events that Stripe sends for each. */
-import type { Random } from '../../support/payments/random.ts';
+import type { Random } from '../../../support/payments/random.ts';
 import { addInvoice, DAY_SECONDS, type Invoice, periodEndOf, type Subscription, snapshotOf } from './subscription.ts';
 
 /** The last one has a word that a missing value would also leave in a key. */

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { copyTemplate } from '../../support/payments/template.ts';
+import { copyTemplate } from '../../../support/payments/template.ts';
 import { playHistory, type Template } from './play-history.ts';
 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
