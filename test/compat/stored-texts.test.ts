@@ -7,6 +7,7 @@ it('keeps the words of each stored text that code reads', () => {
     WAITING_FOR_SLOT: "waiting for a slot of the topic's rateLimit",
     noHandlerMessage: 'the consumer has no handler for the topic mail',
     RECORDING_A_STEP: 'record a step',
+    LATE_RETRY: 'the retry would start so late',
     STILL_WAITING: 'the handler was still waiting',
     IN_STEP: 'in step',
     RETRYABLE_COMMIT: {

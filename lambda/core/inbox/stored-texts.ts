@@ -15,6 +15,9 @@ export const noHandlerMessage = (topic: string): string => `the consumer has no 
 /** Starts the message, before a colon, when a step's record cannot be written. The step's call may have acted. */
 export const RECORDING_A_STEP = 'record a step';
 
+/** Starts the error that parks a retry for the age of its idempotency key, and tells the operator to check the call. */
+export const LATE_RETRY = 'the retry would start so late';
+
 /** Starts the note of a timeout, which the error `Crashed` of a parked event quotes. */
 export const STILL_WAITING = 'the handler was still waiting';
 
