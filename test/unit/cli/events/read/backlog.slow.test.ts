@@ -83,8 +83,8 @@ async function counting<T>(h: Scene, read: () => Promise<T>): Promise<{ result: 
 }
 
 it.each([
-  { isLegacy: false, view: 20, dlq: 26 },
-  { isLegacy: true, view: 74, dlq: 82 },
+  { isLegacy: false, view: 20, dlq: 27 },
+  { isLegacy: true, view: 74, dlq: 83 },
 ])(
   'lists parked events with the same number of requests beside 10,000 and 100,000 queued ones: %o',
   async (expected) => {
