@@ -139,6 +139,8 @@ for (const [name, balances] of Object.entries({
   'a title, and a header in words': 'Credits, "final"\n\nAccount ID;Balance\r\n \nada; 1 400,00\r',
   'UTF-16 with tabs': Buffer.from('\uFEFFaccountId\tname\tbalance\r\n"ada"\t\t1400\r\n', 'utf16le'),
   'another encoding in an ignored column': Buffer.from('account_id,name,balance\nada,Zoë,1400', 'latin1'),
+  'a note with bars and a line break': 'account_id,balance,note\nada,1400,"VIP | EU | annual\ncall first"',
+  'an address on several lines': 'address,account_id,balance\n"Flat 2, 7 High St\nLeeds, UK",ada,1400',
   "psql's table": ' account_id | balance\n------------+--------\n ada        |    1400\n(1 row)\n',
 })) {
   test(`prepare reads ${name}`, async () => {
@@ -180,6 +182,9 @@ const refusals: [name: string, balances: string | Buffer, payments: string, mess
   ['an ID with decimals', `${ADA}\n42.0,1`, '', /row 3: account_id .* formatted/],
   ['an ID that is marked as text', `${ADA}\n'0042,1`, '', /row 3: account_id .* apostrophe/],
   ['rows between stray quotes', 'account_id\tbalance\tname\nada\t4\t"A\nbob\t7\tB"', '', /row 2: .* several rows/],
+  ['stray quotes among commas', 'account_id,balance,name\nada,4,"A\nbob,7,B"', '', /row 2: .* several rows/],
+  ['stray quotes in a first column', 'name;account_id;balance\n"A;ada;4\nB";bob;7', '', /row 2: .* several rows/],
+  ['stray quotes around a NULL', 'account_id,name,balance\nada,"A, Jr,NULL\nbob,B",7', '', /row 2: .* several rows/],
   ['a failed lookup', `${ADA}\n#N/A,1`, '', /row 3: account_id .* error/],
   ['an invisible character', `${ADA}\nbob\u200B,1`, '', /row 3: account_id .* invisible/],
   ['a row that was sorted above the header', `0042,7\n${ADA}`, '', /Row 1 looks like data/],

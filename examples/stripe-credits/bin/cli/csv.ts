@@ -89,7 +89,7 @@ function readRows<Row>(
   const rows = new Map<string, Row>();
   let place = file;
   try {
-    const { titles, header, records } = parseTable(decode(readFileSync(file)), columns);
+    const { delimiter, titles, header, records } = parseTable(decode(readFileSync(file)), columns);
     const positions = columns.map((column) => header.map(plainName).indexOf(plainName(column)));
     // Sorting a sheet can move its header down. The last of the columns is a number in both files.
     const stray = titles
@@ -101,9 +101,11 @@ function readRows<Row>(
       place = `${file}, row ${titles.length + index + 2}`;
       if (NO_DATA.test(record.join(''))) continue;
       if (record.length !== header.length) throw new Error(`Expected ${header.length} cells, not ${record.length}.`);
-      // SQL tools that separate cells with tabs or bars do not escape quotes, so two of them can enclose whole rows.
-      if (record.some((cell) => cell.includes('\n') && cell.split(/[\t|]/).length >= header.length))
-        throw new Error('A quoted cell seems to contain several rows. Remove its quotes.');
+      // Some SQL tools do not escape quotes, so two of them can enclose whole rows.
+      const lines = record.join(delimiter).split('\n');
+      if (lines.filter((line) => line.split(delimiter).length >= header.length).length > 1) {
+        throw new Error(`A quoted cell may contain several rows. Export only these columns: ${columns.join(', ')}.`);
+      }
       const cells = positions.map((position) => record[position]);
       if (cells.join('').includes('\uFFFD')) throw new Error('A character is unreadable. Save the file in UTF-8.');
       if (rows.has(cells[0])) throw new Error(`${cells[0]} is listed twice.`);
@@ -124,8 +126,16 @@ function decode(bytes: Buffer): string {
 /** `Account ID` and `accountId` both name the column `account_id`. */
 const plainName = (name: string): string => name.toLowerCase().replace(/[\s"_-]/g, '');
 
+interface Table {
+  readonly delimiter: string;
+  /** The rows above the header. */
+  readonly titles: string[][];
+  readonly header: string[];
+  readonly records: string[][];
+}
+
 /** The header is the first line that names each column once. It also shows the separator. */
-function parseTable(text: string, columns: string[]): { titles: string[][]; header: string[]; records: string[][] } {
+function parseTable(text: string, columns: string[]): Table {
   const lines = text.split(/\r\n?|\n/).map((line) => `${line}\n`);
   for (const [index, line] of lines.entries()) {
     for (const delimiter of ',;\t|') {
@@ -135,7 +145,7 @@ function parseTable(text: string, columns: string[]): { titles: string[][]; head
       const titles = parse(lines.slice(0, index).join(''), { ...options, relax_quotes: true });
       // The blank lines keep the line numbers in the parser's errors right.
       const [header, ...records] = parse(lines.fill('\n', 0, index).join(''), options).slice(index);
-      return { titles, header, records };
+      return { delimiter, titles, header, records };
     }
   }
   throw new Error(`Expected a CSV file whose header names each of these columns once: ${columns.join(', ')}.`);
