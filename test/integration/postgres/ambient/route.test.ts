@@ -127,6 +127,17 @@ describe('authentication', () => {
     expect(await (await aRoute()).send(request)).toBe('500 misconfigured body-consumed');
   });
 
+  it('reports tables of another schema version', async () => {
+    const { pool, send, ids } = await aRoute();
+    await pool.query('insert into oncehook.oncehook_versions values (99)');
+
+    expect([await send(), await ids()]).toEqual(['500 misconfigured schema-version', []]);
+  });
+
+  it("rejects a misspelled secret option without the advice for Lambda's secrets", async () => {
+    await expect(aRoute({ secrets: SECRET } as never)).rejects.toThrow(/"secrets".*maxConcurrency\.$/);
+  });
+
   it('rejects invalid options without quoting the secret', async () => {
     await expect(aRoute({ secret: [SECRET, 1], maxConcurrency: 0 } as never)).rejects.toThrow(
       /^db.route\(\) needs secret to be a string or a list of strings\n.*maxConcurrency.*got 0$/,

@@ -3,8 +3,10 @@ import { drizzle as drizzleSqlite } from 'drizzle-orm/sqlite-proxy';
 import { Kysely, MysqlDialect } from 'kysely';
 import { Client, Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { respondToError } from '../../../../lambda/postgres/route/responses.ts';
 import { toUnavailable } from '../../../../lambda/postgres/transaction/errors.ts';
 import { ambient, fromDrizzle, fromKysely, fromPg, fromPostgresJs, fromPrisma } from '../../../../lambda/postgres.ts';
+import { summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
 import { others, PRISMA_5 } from './clients.ts';
 
 /** The errors for unsupported clients. No client in this file connects. */
@@ -62,6 +64,12 @@ describe('an unsupported client', () => {
   ])('is refused with the message %s', (expected, run) => {
     expect(loggedFor(run)).toMatch(expected);
   });
+});
+
+it("a route reports that Neon's HTTP driver has no transactions", async () => {
+  const error = await Promise.resolve(neon.neon(URL)).then(fromPg).catch(toUnavailable);
+
+  expect(summaryOf(respondToError({ warn() {}, error() {} }, error))).toBe('500 misconfigured no-transactions');
 });
 
 it('an ambient Neon pool still sends its queries over HTTP outside a transaction', async () => {
