@@ -20,7 +20,7 @@ it.each([
   ['Roll back', UPGRADE, ['diff', 'deploy']],
   ['Import your subscribers', 'examples/stripe-billing/README.md', ['deploy']],
   // The first deployment creates the empty stack that the import needs.
-  ['Recreate a deleted stack', 'docs/guides/deploy.md', ['deploy', 'import', 'deploy']],
+  ['Recreate a deleted stack', 'docs/guides/deploy.md', ['deploy', 'import', 'deploy', 'deploy']],
 ])('"%s" in %s runs the CDK commands %j, all on the live stage', (heading, page, commands) => {
   const procedure = sectionOf(page, heading);
 
