@@ -185,7 +185,7 @@ describe('a held message', () => {
   });
 
   it.each([
-    ['list', 0, 'Listed 1 of about 1.'],
+    ['list', 0, 'Listed 1 message.'],
     ['redrive --all', 2, '1 skipped as just parked'],
     [DISCARD, 0, 'has just got a dead letter'],
   ])('is not missed by dlq %s if the consumer parks it after the DLQ was read', async (line, exit, note) => {

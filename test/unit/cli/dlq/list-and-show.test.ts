@@ -19,7 +19,7 @@ describe('dlq list', () => {
     expect(code).toBe(0);
     expect(json().map(({ eventId }) => eventId)).toEqual(Array.from({ length: 25 }, (_, n) => `evt_${n}`));
     expect(dlq().visible()).toEqual(all());
-    expect(noted.at(-1)).toBe('Listed 25 of about 25.');
+    expect(noted.at(-1)).toBe('Listed 25 messages.');
   });
 
   it("shows each message's park reason and error, but not its body", async () => {
@@ -62,6 +62,29 @@ describe('dlq list', () => {
       'Listed 1 of about 3.',
       expect.stringContaining('2 messages in the DLQ were not read'),
     ]);
+  });
+
+  it.each([
+    [['--type', 'slip.credited'], 'Listed 2 messages.'],
+    [['--max', '2'], 'Listed 2 messages.'],
+    [['--max', '1'], 'Listed 1 of about 2.'],
+  ])("with %j, gives the queue's depth only if it has not listed that many: %s", async (flags, note) => {
+    for (const id of ['evt_1', 'evt_2']) dlq().put(parked(id));
+
+    const { noted } = await run('list', ...flags);
+
+    expect(noted.at(-1)).toBe(note);
+  });
+
+  it('gives no depth after a complete scan, although SQS at first counted a deleted message', async () => {
+    dlq().put(parked('evt_1'));
+    const { depth } = dlq();
+    const stale = [2];
+    dlq().depth = async () => stale.pop() ?? depth();
+
+    const { code, noted } = await run('list');
+
+    expect([code, noted.at(-1), stale]).toEqual([0, 'Listed 1 message.', []]);
   });
 
   it('reports an interruption instead of hidden messages, and releases every message', async () => {
