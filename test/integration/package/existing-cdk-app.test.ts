@@ -18,6 +18,8 @@ it('the samples of "Install and configure" compile with the settings of `cdk ini
     { file: 'tsconfig.json', code: JSON.stringify(config) },
     { file: 'bin/app.ts', code: blocksOf(PAGE).find(({ language }) => language === 'ts')?.code ?? expect.fail() },
     ...blocksOf('docs/guides/handlers.md').flatMap(({ file, code }) => (file === undefined ? [] : { file, code })),
+    // This replaces the consumer of the handlers guide.
+    { file: 'lambda/consumer.ts', code: textOf('examples/basic/lambda/consumer.ts') },
   ];
   for (const { file, code } of files) {
     mkdirSync(dirname(join(project.folder, file)), { recursive: true });
