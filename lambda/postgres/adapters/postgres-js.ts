@@ -22,6 +22,9 @@ export interface PostgresJsDatabase<Tx> {
  * Adapts a pool of postgres.js 3 or 4. `work.tx` is the `sql` function of a transaction. Behind a transaction
  * pooler, such as PgBouncer, the pool needs `prepare: false`.
  *
+ * postgres.js 3 cannot replace an unresponsive connection until TCP times out. With that version, set
+ * `fetch_types: false`, or a reset during a connection's first query ends the process.
+ *
  * @example fromPostgresJs(postgresJs(url, { max: 1, prepare: false }))
  */
 export function fromPostgresJs<Tx extends PostgresJsTransaction>(sql: PostgresJsDatabase<Tx>): Database<Tx> {

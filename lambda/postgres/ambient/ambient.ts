@@ -16,7 +16,25 @@ import { PRISMA } from './prisma.ts';
  * Wraps an application's shared client so that it joins the transaction of the current SQL handler or `db.route`.
  * Elsewhere it behaves like `client`. Pass the result to the adapter too.
  *
- * @param client A `pg` or postgres.js pool, a Drizzle database, a Prisma client, or a Kysely instance.
+ * During an event, all queries share one connection and one transaction, which has these consequences:
+ *
+ * - A transaction that your code opens becomes a savepoint. Other queries wait until it ends, so send all of its queries
+ *   through its own client. Otherwise Oncehook runs the waiting query inside it, with the warning `changed-semantics`.
+ * - `SET LOCAL` lasts until the event's transaction ends, and `now()` is the start of that transaction. A deferred
+ *   constraint is checked at the event's commit, where your code cannot catch its error.
+ * - A session's advisory lock lasts until the transaction ends, even if you unlock it, so never wait for another
+ *   connection to take it. Oncehook cannot see a lock that a stored function takes, so that lock can outlive the event.
+ * - An advisory lock does not keep concurrent tasks of one event apart, as in `Promise.all`, so await them in turn.
+ * - postgres.js cursors and Kysely streams are read into memory at once.
+ *
+ * A read replica cannot see the event's uncommitted writes. So write `ambient(withReplicas(primary, replicas))` for
+ * Drizzle, or `ambient(prisma.$extends(readReplicas({ replicas })))` for Prisma, and reads join the transaction. Only
+ * Prisma's `$replica().$transaction(…)` still reaches the replica, even in tests. In any other setup, wrap the replica's
+ * client too, so that its reads raise the warning `outside-query`.
+ *
+ * @param client A `pg` or postgres.js pool, a Drizzle database, a Prisma client, or a Kysely instance. Never wrap Prisma's
+ * pool. Wrap its client before `$extends` if an extension keeps the client for its own queries, as
+ * `prisma-extension-kysely` does.
  * @example
  * export const prisma = ambient(new PrismaClient({ adapter }));
  * export const db = postgres(() => fromPrisma(prisma));

@@ -8,6 +8,8 @@ import { currentOutside, handlerScope, runAs } from './scope.ts';
 /**
  * Runs `run` after the event's transaction has committed, and before the response. Use it for markers and caches outside
  * PostgreSQL, which a rollback cannot undo. A rollback drops it, as does that of a nested transaction that registered it.
+ * With `pg`, a nested rollback also drops the functions that concurrent code registered meanwhile. With Kysely's
+ * `startTransaction()`, it drops none.
  * Outside `db.route` and a SQL handler's `apply`, and inside `outsideTransaction`, it runs `run` at once.
  *
  * It runs at most once: a crash or a lost `COMMIT` response skips it. Do not use it to release a lock, or for a job that

@@ -1,7 +1,19 @@
-/** Runs the manual's recipes for Knex and Sequelize, which give each library an ambient pool. */
+/** Runs the manual's recipes for ambient clients. Those for Knex and Sequelize give each library an ambient pool. */
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { drizzle } from 'drizzle-orm/node-postgres';
+import { Kysely, PostgresDialect, sql } from 'kysely';
 import pg, { Pool } from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ambient, fromPg, type PostgresWithRoutes, postgres } from '../../../../lambda/postgres.ts';
+import {
+  ambient,
+  fromDrizzle,
+  fromKysely,
+  fromPg,
+  fromPrisma,
+  type PostgresWithRoutes,
+  postgres,
+} from '../../../../lambda/postgres.ts';
 import { runSample } from '../../../support/docs/run-sample.ts';
 import { caught } from '../../../support/postgres/ambient/application.ts';
 import { aForwardedRequest, SECRET, summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
@@ -41,6 +53,32 @@ async function expectOnce(deliver: Awaited<ReturnType<typeof follow>>['deliver']
     { id: 'b', balance: 0 },
   ]);
 }
+
+/** Prisma 7, and the copy of `pg` that its adapter recognizes. */
+function prisma7(): object {
+  const load = createRequire(join(import.meta.dirname, '../prisma/package.json'));
+  return { ...load('@prisma/adapter-pg'), ...load('./generated/client.ts'), Pool: load('pg').Pool, fromPrisma };
+}
+
+it.each<[string, string, () => object, (client: Untyped, text: string) => Promise<unknown>]>([
+  ['pg', 'pool', () => ({}), (pool, text) => pool.query(text)],
+  ['Drizzle', 'orm', () => ({ drizzle, schema: {}, fromDrizzle }), (orm, text) => orm.execute(text)],
+  [
+    'Kysely',
+    'kysely',
+    () => ({ Kysely, PostgresDialect, fromKysely }),
+    (kysely, text) => sql.raw(text).execute(kysely),
+  ],
+  ['Prisma 7', 'prisma', prisma7, (prisma, text) => prisma.$executeRawUnsafe(text)],
+])('the recipe for %s applies an event once', async (heading, client, given, run) => {
+  await resetDatabase(servers());
+  const { library, deliver } = await follow(recipesFor(heading).join(''), client, given());
+
+  await expectOnce(deliver, async () => {
+    await run(library, 'update accounts set balance = balance + 10');
+    await run(library, "insert into accounts (id) values ('b')");
+  });
+});
 
 it.each([
   ['3.3', others, false],
