@@ -6,7 +6,7 @@ import * as api from '../../../lambda/oncehook.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 import type { Receiver } from '../../support/receiver.ts';
-import { contentOf, groupReleases } from '../../support/releases/distinct.ts';
+import { groupsOf } from '../../support/releases/distinct.ts';
 import { readRecording } from '../../support/releases/releases.ts';
 import { decodeDump } from '../stored/scenario.ts';
 import { allowRewording } from '../wording/allow-rewording.ts';
@@ -25,7 +25,7 @@ async function restore<Rig extends Receiver>(h: Rig, dump: ReturnType<typeof dec
   return h;
 }
 
-describe.each(groupReleases('in-flight.json', contentOf))('the work that $releases left in flight', ({ release }) => {
+describe.each(groupsOf('in-flight.json'))('the work that $releases left in flight', ({ release }) => {
   const dump = decodeDump(readRecording(release, 'in-flight.json'));
   const openShops = async () => restore(await createShops(aMailer), dump.shops);
 
@@ -89,7 +89,7 @@ describe.each(groupReleases('in-flight.json', contentOf))('the work that $releas
   });
 });
 
-const corrections = groupReleases('corrected.json', contentOf);
+const corrections = groupsOf('corrected.json');
 
 describe.each(corrections)('the replaced message and the erased customer of $releases', ({ release }) => {
   const dump = decodeDump(readRecording(release, 'corrected.json'));
