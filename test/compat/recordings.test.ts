@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { withoutTokens } from '../support/releases/distinct.ts';
 import { allReleases, repeatsOf, storedDeliveries, storedFiles } from '../support/releases/releases.ts';
-import { copiesIn } from '../support/releases/store-once.ts';
+import { copiesIn, unusedIn } from '../support/releases/store-once.ts';
 
 const releases = allReleases();
 const stored = new Map(releases.map((one) => [one, [...storedFiles(one), ...storedDeliveries(one).keys()]]));
@@ -14,6 +14,10 @@ describe.each(releases)('release %s', (release) => {
 
   it('stores nothing that an earlier release stores', () => {
     expect([...copiesIn(release, (content) => content)]).toEqual([]);
+  });
+
+  it('stores no recording that is never run', () => {
+    expect([...unusedIn(release).keys()]).toEqual([]);
   });
 });
 

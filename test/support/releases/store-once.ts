@@ -1,13 +1,13 @@
 /** Replaces a release's copies of earlier recordings with references, so that a release adds only what is new. */
 import { readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { withoutTokens } from './distinct.ts';
+import { neverRunIn, withoutTokens } from './distinct.ts';
 import { allReleases, DELIVERIES, FIXTURES, REPEATS, repeatsOf, storedDeliveries, storedFiles } from './releases.ts';
 
-/** The contents that a release stores, by name. A data folder stays whole, and an empty list repeats nothing. */
+/** The contents that a release stores, by name. An empty list repeats nothing. */
 function contentsOf(release: string): Map<string, string> {
   const files = storedFiles(release)
-    .filter((file) => file !== DELIVERIES && !file.startsWith('data/'))
+    .filter((file) => file !== DELIVERIES)
     .map((file) => [file, readFileSync(join(FIXTURES, release, file), 'latin1')] as const);
   return new Map([...files.filter(([, content]) => content !== ''), ...storedDeliveries(release)]);
 }
@@ -30,15 +30,31 @@ export function copiesIn(release: string, keyOf: (content: string) => string): M
   return copies;
 }
 
-/** Each recorder ends with this. By default, a recording that differs only in its random claim tokens is a copy. */
-export function storeOnce(release: string, keyOf: (content: string) => string = withoutTokens): void {
+/** Finds the files that a release stores although no test reads them, and the release that stores what runs instead. */
+export function unusedIn(release: string): Map<string, string> {
+  const stored = storedFiles(release);
+  return new Map(
+    [...neverRunIn(release)]
+      .filter(([file]) => stored.includes(file))
+      .map(([file, first]) => [file, repeatsOf(first).get(file) ?? first]),
+  );
+}
+
+/** Each recorder ends with this. A recording that differs only in its random claim tokens is a copy. */
+export function storeOnce(release: string): void {
+  replaceWithReferences(release, copiesIn(release, withoutTokens));
+  // This comes second, because a recorder's earlier references would hide its new files from the grouping.
+  replaceWithReferences(release, unusedIn(release));
+}
+
+/** @param copies The release that stores each of the files and deliveries to replace. */
+function replaceWithReferences(release: string, copies: ReadonlyMap<string, string>): void {
   const at = (file: string): string => join(FIXTURES, release, file);
   const write = (file: string, lines: readonly string[]): void =>
     lines.length === 0
       ? rmSync(at(file), { force: true })
       : writeFileSync(at(file), lines.map((line) => `${line}\n`).join(''));
   const own = contentsOf(release);
-  const copies = copiesIn(release, keyOf);
 
   // A recorder that runs again replaces the references that it left.
   const repeats = [...[...repeatsOf(release)].filter(([name]) => !own.has(name)), ...copies];
