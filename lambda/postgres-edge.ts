@@ -3,12 +3,12 @@
  * often imports the application's database module, so nothing here fails on import: only running a transaction does.
  */
 import { UserError } from './core/user-error.ts';
-import type { PostgresWithRoutes } from './postgres/define.ts';
-import type { nestInterceptor as nodeInterceptor } from './postgres/route/nest-interceptor.ts';
-import type { Database } from './postgres/transaction/database.ts';
+import type { PostgresWithRoutes } from './extensions/postgres/define.ts';
+import type { nestInterceptor as nodeInterceptor } from './extensions/postgres/route/nest-interceptor.ts';
+import type { Database } from './extensions/postgres/transaction/database.ts';
 
-export { toJsonb } from './postgres/jsonb.ts';
-export { schemaSql } from './postgres/transaction/schema.ts';
+export { toJsonb } from './extensions/postgres/jsonb.ts';
+export { schemaSql } from './extensions/postgres/transaction/schema.ts';
 
 async function refuse(): Promise<never> {
   throw new UserError(

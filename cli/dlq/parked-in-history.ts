@@ -1,11 +1,12 @@
 /** Extends the events DLQ with the parked events that only history still has, since SQS deletes messages after 14 days. */
-import { type HistoryRecord, isRetained, withExpiry } from '../../lambda/core/history/history-record.ts';
-import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
+
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { forDeadLetter } from '../../lambda/core/queue/wait-state.ts';
 import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
+import { type HistoryRecord, isRetained, withExpiry } from '../../lambda/extensions/history/records/history-record.ts';
+import { LEGACY_TIMELINE } from '../../lambda/extensions/history/records/timeline.ts';
 import type { EventServices, HistoryServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { type HistoryPage, searchHistory, searchLegacy } from '../records/search-history.ts';

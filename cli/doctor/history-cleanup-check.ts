@@ -1,5 +1,5 @@
 import { days, type EpochMs } from '../../lambda/core/time.ts';
-import { cleanupDelay } from '../../lambda/history/clean-up.ts';
+import { cleanupDelay } from '../../lambda/extensions/history/clean-up.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { plural } from '../base/printable.ts';
 import { type Finding, ok, warn } from './check.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { DEFAULT_SCHEMA, schemaSql } from '../../lambda/postgres/transaction/schema.ts';
+import { DEFAULT_SCHEMA, schemaSql } from '../../lambda/extensions/postgres/transaction/schema.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 
 const HELP = `

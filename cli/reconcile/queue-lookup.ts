@@ -1,7 +1,7 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
+import type { OtherPlaces } from '../../lambda/extensions/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { READ_VISIBILITY_TIMEOUT, scanDeadLetters } from '../dlq/scan-messages.ts';
 import { listDeadLetters } from '../dlq/select-messages.ts';

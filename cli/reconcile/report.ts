@@ -1,7 +1,7 @@
 import { days, hours, toIso } from '../../lambda/core/time.ts';
-import type { Period } from '../../lambda/providers/engine/provider-api.ts';
-import { RECONCILE_STATUSES } from '../../lambda/reconcile/event-status.ts';
-import type { Reconciled, Unapplied } from '../../lambda/reconcile/reconcile.ts';
+import type { Period } from '../../lambda/extensions/reconcile/apis/provider-api.ts';
+import { RECONCILE_STATUSES } from '../../lambda/extensions/reconcile/event-status.ts';
+import type { Reconciled, Unapplied } from '../../lambda/extensions/reconcile/reconcile.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
 
 /** The scope of a report. */

@@ -4,9 +4,9 @@
  */
 
 import { HISTORY } from '../../lambda/contract.ts';
-import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/core/history/timeline.ts';
 import { inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { type SourceName, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/extensions/history/records/timeline.ts';
 import { hasIdPart } from '../../lambda/providers/engine/event-id.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import { hasTenants } from '../base/known-source.ts';

@@ -2,11 +2,12 @@
  * Finds the repairs of events. `events repair` registers each repair's pseudo-source before it queues anything, so a
  * repair is found even after its code has been removed.
  */
-import { hasExpired } from '../../lambda/core/history/history-record.ts';
+
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { hasExpired } from '../../lambda/extensions/history/records/history-record.ts';
 import { printable } from '../base/printable.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventSummary, type KnownEvent, splitKey, summaryOf } from './event-summary.ts';

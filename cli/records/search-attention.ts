@@ -1,10 +1,10 @@
 /** Finds failed events, and the events of failed or parked messages, through the inbox's attention index. */
 import type { Source } from '../../lambda/authoring/source.ts';
-import { indexKeysOf } from '../../lambda/core/history/timeline.ts';
 import { eventOfMessage, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { indexKeysOf } from '../../lambda/extensions/history/records/timeline.ts';
 import { hasPlaceholder } from '../../lambda/providers/engine/event-id.ts';
 import { hasChangedRules, ID_RULE } from '../../lambda/receive/event-id.ts';
 import type { IndexEntry } from '../aws/operator-history.ts';

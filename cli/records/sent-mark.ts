@@ -2,8 +2,9 @@
  * Tells a repair or replay that is waiting in the queue from one whose command died before sending it. Neither has an
  * attempt on its inbox row, so the command marks the history record after the send. A crash in between repeats one message.
  */
-import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
+
 import { days, type EpochMs } from '../../lambda/core/time.ts';
+import type { HistoryRecord } from '../../lambda/extensions/history/records/history-record.ts';
 import { type KnownEvent, statusOf } from './event-summary.ts';
 
 /** SQS deletes a message after this time. */

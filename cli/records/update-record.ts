@@ -1,6 +1,6 @@
-import { type HistoryRecord, withExpiry } from '../../lambda/core/history/history-record.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { type HistoryRecord, withExpiry } from '../../lambda/extensions/history/records/history-record.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import { printable } from '../base/printable.ts';
 

@@ -1,7 +1,7 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
-import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
 import { isName } from '../../lambda/core/outbox/target.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { sourceOfApiKeyName } from '../../lambda/extensions/reconcile/api-key-name.ts';
 import { type Account, chooseDeploymentTarget, describeRemote, describeTarget } from '../aws/deployment-target.ts';
 import type { Metrics } from '../aws/metrics.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';

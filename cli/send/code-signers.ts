@@ -1,7 +1,7 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { signAsTwilio } from '../../lambda/forward/sign-twilio.ts';
+import { signAsTwilio } from '../../lambda/extensions/forward/sign-twilio.ts';
 import { adyenSignature, ITEM } from '../../lambda/providers/adyen.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';

@@ -1,6 +1,6 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { isRecord } from '../../lambda/core/unknown-value.ts';
-import type { EventFixture } from '../../lambda/history/fixture.ts';
+import type { EventFixture } from '../../lambda/extensions/history/fixture.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';

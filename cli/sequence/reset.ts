@@ -4,7 +4,7 @@
  *
  * The event's inbox row records the sequence values that superseded it. For a sequence stored in PostgreSQL, the CLI
  * has no other information, and the event's next attempt applies the reset
- * (`lambda/postgres/handler/advance-order.ts`). After an interruption, a second run resets the remaining sequences.
+ * (`lambda/extensions/postgres/handler/advance-order.ts`). After an interruption, a second run resets the remaining sequences.
  */
 
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';

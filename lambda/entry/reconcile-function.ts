@@ -3,14 +3,14 @@ import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { createReadRecords } from '../adapters/dynamodb/read-records.ts';
 import { translateError } from '../adapters/dynamodb/translate-error.ts';
-import { createHistoryTable } from '../adapters/history/history-table.ts';
 import { queueUnavailable } from '../adapters/queue-unavailable.ts';
-import { createApiKeys } from '../adapters/secrets/api-keys.ts';
 import { readDepth } from '../adapters/sqs/queue-depth.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
+import { createHistoryTable } from '../extensions/history/adapters/history-table.ts';
+import { createApiKeys } from '../extensions/reconcile/adapters/api-keys.ts';
+import { createReconcileSource, type ReconcileSourceDeps } from '../extensions/reconcile/reconcile-source.ts';
 import type { Serve } from '../function-parts.ts';
-import { createReconcileSource, type ReconcileSourceDeps } from '../reconcile/reconcile-source.ts';
 
 export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 'telemetry' | 'clock' | 'get' | 'post'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;

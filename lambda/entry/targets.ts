@@ -1,11 +1,11 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { createBuses } from '../adapters/publish/buses.ts';
-import { EventBridgeClient } from '../adapters/publish/eventbridge-client.ts';
-import { createTargets } from '../adapters/publish/targets.ts';
 import { createClient } from '../adapters/sdk-client.ts';
 import { systemClock } from '../adapters/system.ts';
 import type { Targets } from '../core/publication.ts';
 import { readTargetsConfig } from '../environment.ts';
+import { createBuses } from '../extensions/publish/adapters/buses.ts';
+import { EventBridgeClient } from '../extensions/publish/adapters/eventbridge-client.ts';
+import { createTargets } from '../extensions/publish/adapters/targets.ts';
 
 /** Defined by the bundler for a receiver without targets, or without a bus, which removes the code that it does not need. */
 declare const ONCEHOOK_OMIT_TARGETS: true | undefined;

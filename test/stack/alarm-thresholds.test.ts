@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createDeliverTelemetry } from '../../lambda/adapters/telemetry/deliver-telemetry.ts';
 import { milliseconds } from '../../lambda/core/time.ts';
+import { createDeliverTelemetry } from '../../lambda/extensions/outbound-webhooks/adapters/deliver-telemetry.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/stack/template/physical-names.ts';
 import { parseTemplate } from '../../packages/local/stack/template/template.ts';
 import { emittedIn, isFiring, readShown, valuesIn } from '../support/shown-metrics.ts';

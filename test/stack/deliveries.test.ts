@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { milliseconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { waitBeforeNext } from '../../lambda/deliver/next-attempt.ts';
+import { waitBeforeNext } from '../../lambda/extensions/outbound-webhooks/next-attempt.ts';
 import { readSettings } from '../../lib/config/settings.ts';
 import { aStack, DELIVERING } from '../support/stack/a-stack.ts';
 import { lambda, queue, resourcesOf, resourcesOfType } from '../support/stack/template.ts';

@@ -6,10 +6,10 @@
  * that events were processed before the oldest record.
  */
 import { HISTORY, METRICS } from '../../../lambda/contract.ts';
-import type { HistoryDays, HistoryRecord } from '../../../lambda/core/history/history-record.ts';
-import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../../lambda/core/history/timeline.ts';
 import { MAX_KEYS_AT_ONCE } from '../../../lambda/core/inbox/inbox-record.ts';
 import { between, days, type EpochMs, epochMs } from '../../../lambda/core/time.ts';
+import type { HistoryDays, HistoryRecord } from '../../../lambda/extensions/history/records/history-record.ts';
+import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../../lambda/extensions/history/records/timeline.ts';
 import type { HistorySpan } from '../../aws/inspection.ts';
 import { periodOf } from '../../aws/metrics.ts';
 import { isExpectedError } from '../../base/expected-error.ts';

@@ -2,8 +2,8 @@
 import Big from 'big.js';
 import type { AttributeValue, Item } from '../../../lambda/core/encoding/attribute-value.ts';
 import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts';
-import { describeValue } from '../../../lambda/core/history/effects.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
+import { describeValue } from '../../../lambda/extensions/history/records/effects.ts';
 import { type Emitted, type ItemChange, looksLikeTime } from '../../base/dry-run-protocol.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { plural } from '../../base/printable.ts';

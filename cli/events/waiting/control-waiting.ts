@@ -13,12 +13,13 @@
  *
  * Parking does not claim the row, because a crash of the CLI would then count as a crashed attempt.
  */
-import { withExpiry } from '../../../lambda/core/history/history-record.ts';
+
 import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { encodeRetryMessage } from '../../../lambda/core/queue/retry-message.ts';
 import { forDeadLetter } from '../../../lambda/core/queue/wait-state.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import { withExpiry } from '../../../lambda/extensions/history/records/history-record.ts';
 import type { ActionResult } from '../../base/views.ts';
 import { requireControl } from '../../pause/require-control.ts';
 import { type EventServices, type HistoryServices, requireHistory } from '../../records/event-services.ts';

@@ -1,7 +1,7 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
 
-import { LEGACY_TIMELINE } from '../../../lambda/core/history/timeline.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
+import { LEGACY_TIMELINE } from '../../../lambda/extensions/history/records/timeline.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { matchesSource } from '../../base/source-filter.ts';
 import { suggestRedrive } from '../../inbox/redelivery-advice.ts';

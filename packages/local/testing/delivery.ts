@@ -9,7 +9,7 @@ import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts'
 import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
-import { type EventFixture, readFixture } from '../../../lambda/history/fixture.ts';
+import { type EventFixture, readFixture } from '../../../lambda/extensions/history/fixture.ts';
 import type { CodeScheme } from '../../../lambda/providers/engine/code-scheme.ts';
 import { decodeSecret } from '../../../lambda/providers/engine/secret-key.ts';
 import type { TestSendOptions } from './api.ts';

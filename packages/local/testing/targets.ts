@@ -1,9 +1,9 @@
 /** The buses and queues of a test receiver. They stand behind the SDK clients, so the deployed code checks the limits. */
 import type { SendMessageRequest } from '@aws-sdk/client-sqs';
-import { createBuses } from '../../../lambda/adapters/publish/buses.ts';
-import { createTargets } from '../../../lambda/adapters/publish/targets.ts';
 import type { Clock } from '../../../lambda/core/ports.ts';
 import type { Targets } from '../../../lambda/core/publication.ts';
+import { createBuses } from '../../../lambda/extensions/publish/adapters/buses.ts';
+import { createTargets } from '../../../lambda/extensions/publish/adapters/targets.ts';
 import type { TestPublished, TestReceiverOptions } from './api.ts';
 
 export interface TestTargets {

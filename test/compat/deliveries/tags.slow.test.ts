@@ -1,6 +1,6 @@
 /** An erasure or a search by tag must find an event whichever release received it. `record-tags.ts` has the recorder. */
 import { assert, describe, expect, it } from 'vitest';
-import { tagsOf } from '../../../lambda/history/tags.ts';
+import { tagsOf } from '../../../lambda/extensions/history/tags.ts';
 import * as api from '../../../lambda/oncehook.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { releasesWith } from '../../support/releases/releases.ts';

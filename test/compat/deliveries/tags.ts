@@ -1,5 +1,5 @@
 /** Finds the IDs and default tags that a release gives to the events of the recorded deliveries. */
-import type { tagsOf } from '../../../lambda/history/tags.ts';
+import type { tagsOf } from '../../../lambda/extensions/history/tags.ts';
 import type * as Oncehook from '../../../lambda/oncehook.ts';
 import { anEvent } from '../../support/events.ts';
 import type { createReceiver } from '../../support/receiver.ts';

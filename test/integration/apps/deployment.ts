@@ -5,7 +5,7 @@ import { createServer, type RequestListener, request as send } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import { ROUTE_MARK_HEADER } from '../../../lambda/core/forward/route-mark.ts';
+import { ROUTE_MARK_HEADER } from '../../../lambda/extensions/forward/protocol/route-mark.ts';
 import { schemaSql } from '../../../lambda/postgres.ts';
 import { SECRET } from '../../support/postgres/ambient/forwarded.ts';
 import { runSql } from '../../support/postgres/fixture.ts';

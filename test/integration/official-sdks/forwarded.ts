@@ -4,7 +4,7 @@ import { mock } from 'node:test';
 import { validateRequestWithBody } from 'twilio/lib/webhooks/webhooks.js';
 import { signsUrl } from '../../../lambda/authoring/source-conflicts.ts';
 import { days, toEpochSeconds } from '../../../lambda/core/time.ts';
-import { chooseScheme } from '../../../lambda/forward/choose-scheme.ts';
+import { chooseScheme } from '../../../lambda/extensions/forward/choose-scheme.ts';
 import { defineSources, forward, twilio } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 import { startRoute } from '../../support/route-server.ts';

@@ -6,7 +6,7 @@ import { samplesOf } from '../../../cli/send/samples-of.ts';
 import { requireSignable } from '../../../cli/send/signable-source.ts';
 import { signsUrl } from '../../../lambda/authoring/source-conflicts.ts';
 import { toEpochSeconds } from '../../../lambda/core/time.ts';
-import { chooseScheme } from '../../../lambda/forward/choose-scheme.ts';
+import { chooseScheme } from '../../../lambda/extensions/forward/choose-scheme.ts';
 import { type AnyPreset, defineSources, forward } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 import { startRoute } from '../../support/route-server.ts';

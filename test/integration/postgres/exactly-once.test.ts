@@ -3,8 +3,12 @@ import { createServer } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import { Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { FORWARD_HEADER, probeAttempt, signForwardHeader } from '../../../lambda/core/forward/forward-header.ts';
 import { epochMs, seconds } from '../../../lambda/core/time.ts';
+import {
+  FORWARD_HEADER,
+  probeAttempt,
+  signForwardHeader,
+} from '../../../lambda/extensions/forward/protocol/forward-header.ts';
 import { defineSources, forward, hmac } from '../../../lambda/oncehook.ts';
 import * as currentPostgres from '../../../lambda/postgres.ts';
 import { closeServer, listenOnLoopback } from '../../../packages/local/base/loopback-server.ts';

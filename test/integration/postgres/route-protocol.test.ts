@@ -1,9 +1,13 @@
 /** The vectors and statements of the route protocol's reference page agree with `forward` and `db.route`. */
 import { hkdfSync } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { probeAttempt, signForwardHeader, verifyForwardHeader } from '../../../lambda/core/forward/forward-header.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
-import { asBytes } from '../../../lambda/forward/build-request.ts';
+import { asBytes } from '../../../lambda/extensions/forward/build-request.ts';
+import {
+  probeAttempt,
+  signForwardHeader,
+  verifyForwardHeader,
+} from '../../../lambda/extensions/forward/protocol/forward-header.ts';
 import { blocksOf, textOf } from '../../support/docs/pages.ts';
 import { anApplication } from '../../support/postgres/ambient/application.ts';
 import { PG } from '../../support/postgres/ambient/clients.ts';

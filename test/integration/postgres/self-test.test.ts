@@ -1,7 +1,7 @@
 import { Client } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import { openDeployment } from '../../../cli/aws/deployment.ts';
-import { schemaSql } from '../../../lambda/postgres/transaction/schema.ts';
+import { schemaSql } from '../../../lambda/extensions/postgres/transaction/schema.ts';
 import { deepDoctor, placeOf, startWithEntry } from '../../support/deep-doctor.ts';
 import { PASSWORD, startServers, urlOf } from '../../support/postgres/servers.ts';
 import { setup as buildRuntime } from '../../support/runtime-setup.ts';

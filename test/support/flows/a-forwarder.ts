@@ -1,9 +1,9 @@
 import { onTestFinished } from 'vitest';
 import { signsUrl } from '../../../lambda/authoring/source-conflicts.ts';
-import { verifyForwardHeader } from '../../../lambda/core/forward/forward-header.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
-import { forward } from '../../../lambda/entry/forward.ts';
-import type { ForwardOptions } from '../../../lambda/forward/options.ts';
+import { forward } from '../../../lambda/extensions/forward/forward.ts';
+import type { ForwardOptions } from '../../../lambda/extensions/forward/options.ts';
+import { verifyForwardHeader } from '../../../lambda/extensions/forward/protocol/forward-header.ts';
 import { type AnyPreset, defineSources, type EventRule, type Hooks, stripe } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 import { type Respond, type RouteRequest, startRoute } from '../route-server.ts';

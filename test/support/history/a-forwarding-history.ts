@@ -1,6 +1,6 @@
 import { onTestFinished } from 'vitest';
 import { hours } from '../../../lambda/core/time.ts';
-import { forward } from '../../../lambda/entry/forward.ts';
+import { forward } from '../../../lambda/extensions/forward/forward.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../flows/a-receiver.ts';
 import { type Respond, startRoute } from '../route-server.ts';

@@ -1,6 +1,6 @@
 import { describe, it } from 'vitest';
 import type { Handler, HandlerAnswer, WebhookEvent, Work } from '../../../lambda/core/handler/handler.ts';
-import type { PrepareWork } from '../../../lambda/postgres/handler/types.ts';
+import type { PrepareWork } from '../../../lambda/extensions/postgres/handler/types.ts';
 import * as entry from '../../../lambda/postgres.ts';
 import { TABLES } from '../config.ts';
 import { useServers } from './conformance.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../lambda/core/ports.ts';
-import { createForwardHandler } from '../../../lambda/forward/handler.ts';
-import { readForwardOptions } from '../../../lambda/forward/options.ts';
+import { createForwardHandler } from '../../../lambda/extensions/forward/handler.ts';
+import { readForwardOptions } from '../../../lambda/extensions/forward/options.ts';
 import { defineSources, type EventRule, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { loadThisCheckout } from './flow/checkout.ts';
 import { SECRET, simulate } from './flow/simulate.ts';

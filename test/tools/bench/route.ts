@@ -5,7 +5,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Pool } from 'pg';
-import { intercept } from '../../../lambda/postgres/adapters/intercept.ts';
+import { intercept } from '../../../lambda/extensions/postgres/adapters/intercept.ts';
 import { ambient, fromPg, postgres, schemaSql } from '../../../lambda/postgres.ts';
 import { aForwardedRequest, SECRET, summaryOf } from '../../support/postgres/ambient/forwarded.ts';
 import { hasServers, startServers, urlOf } from '../../support/postgres/servers.ts';

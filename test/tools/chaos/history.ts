@@ -1,7 +1,7 @@
 /** Event history in the fault-injection run: outages of its table, and the audit of what it holds afterwards. */
 import { gunzipSync } from 'node:zlib';
-import { createHistoryTable } from '../../../lambda/adapters/history/history-table.ts';
 import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
+import { createHistoryTable } from '../../../lambda/extensions/history/adapters/history-table.ts';
 import type { FaultSource } from '../../../packages/local/gateway/faults/fault.ts';
 import type { Clients } from './clients.ts';
 import type { PlannedEvent } from './plan.ts';

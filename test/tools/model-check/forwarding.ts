@@ -1,12 +1,12 @@
 /** Ordered forwarding rules, and the routes that they call. The real store runs; only HTTP is replaced. */
 
-import { FORWARD_HEADER } from '../../../lambda/core/forward/forward-header.ts';
-import { ROUTE_MARK_HEADER } from '../../../lambda/core/forward/route-mark.ts';
 import { storeOf } from '../../../lambda/core/handler/store-of.ts';
 import type { HttpPost, PostRequest, PostResult } from '../../../lambda/core/ports.ts';
-import { advanceOrder } from '../../../lambda/forward/advance-order.ts';
-import { createForwardHandler } from '../../../lambda/forward/handler.ts';
-import { readForwardOptions } from '../../../lambda/forward/options.ts';
+import { advanceOrder } from '../../../lambda/extensions/forward/advance-order.ts';
+import { createForwardHandler } from '../../../lambda/extensions/forward/handler.ts';
+import { readForwardOptions } from '../../../lambda/extensions/forward/options.ts';
+import { FORWARD_HEADER } from '../../../lambda/extensions/forward/protocol/forward-header.ts';
+import { ROUTE_MARK_HEADER } from '../../../lambda/extensions/forward/protocol/route-mark.ts';
 import { defineSources, stripe } from '../../../lambda/oncehook.ts';
 import { findOutOfOrder } from '../../../lambda/process/commit-in-order.ts';
 import type { Store } from '../../../lambda/process/store.ts';

@@ -3,11 +3,11 @@ import { expect, it } from 'vitest';
 import { createOperatorQueue } from '../../../cli/aws/operator-queue.ts';
 import { readDeadLetter } from '../../../cli/dlq/read-dead-letter.ts';
 import { toOutgoing } from '../../../cli/dlq/send-dead-letter.ts';
-import { createDeliveriesQueue } from '../../../lambda/adapters/sqs/deliveries-queue.ts';
 import { createOutboxQueue } from '../../../lambda/adapters/sqs/outbox-queue.ts';
 import { seconds } from '../../../lambda/core/time.ts';
+import { createDeliveriesQueue } from '../../../lambda/extensions/outbound-webhooks/adapters/deliveries-queue.ts';
 import { T0 } from '../../support/manual-clock.ts';
-import { aMessage } from '../deliver/a-deliverer.ts';
+import { aMessage } from '../extensions/outbound-webhooks/a-deliverer.ts';
 
 const STANDARD = { url: 'queue', isFifo: false };
 const MESSAGE = { id: 'shop#e1#1', topic: 'receipt.requested', group: 'acct-1', payload: '{}', createdAt: T0 };

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { createDeliveriesQueue } from '../../../lambda/adapters/sqs/deliveries-queue.ts';
 import { createEventMessages } from '../../../lambda/adapters/sqs/event-message.ts';
 import { createOutboxQueue } from '../../../lambda/adapters/sqs/outbox-queue.ts';
 import type { BatchMessage } from '../../../lambda/adapters/sqs/send-batch.ts';
 import type { PendingMessage } from '../../../lambda/core/outbox/outbox-row.ts';
 import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
+import { createDeliveriesQueue } from '../../../lambda/extensions/outbound-webhooks/adapters/deliveries-queue.ts';
 import { anEvent } from '../../support/events.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
 

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { describeEntry } from '../../../lambda/authoring/describe-entry.ts';
 import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
-import { forward } from '../../../lambda/entry/forward.ts';
+import { forward } from '../../../lambda/extensions/forward/forward.ts';
 import { defineSources, type Handler, hours, stripe, type WebhookEvent } from '../../../lambda/oncehook.ts';
 
 const handle: Handler = async () => {};

@@ -7,8 +7,8 @@ import { createStackMapper } from '../../../lambda/adapters/source-map.ts';
 import { describeFailure, summarise } from '../../../lambda/core/failure.ts';
 import { describeIssues } from '../../../lambda/core/handler/describe-issues.ts';
 import { describePasteMistake } from '../../../lambda/core/pasted-value.ts';
-import { toUnavailable } from '../../../lambda/postgres/transaction/errors.ts';
-import { localSettingsOf } from '../../../lambda/postgres/transaction/sql-text.ts';
+import { toUnavailable } from '../../../lambda/extensions/postgres/transaction/errors.ts';
+import { localSettingsOf } from '../../../lambda/extensions/postgres/transaction/sql-text.ts';
 
 const repeated = (text: string): string => text.repeat(4_000_000 / text.length);
 

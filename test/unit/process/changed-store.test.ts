@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { clearEvent } from '../../../cli/inbox/clear.ts';
-import { forward } from '../../../lambda/entry/forward.ts';
+import { forward } from '../../../lambda/extensions/forward/forward.ts';
 import { defineSources, github } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';

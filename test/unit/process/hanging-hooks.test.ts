@@ -1,10 +1,10 @@
 /** `forward` and `publish` limit their own requests, but not the user's code around them. */
 import { describe, expect, it } from 'vitest';
-import { ROUTE_MARK_HEADER } from '../../../lambda/core/forward/route-mark.ts';
 import type { HttpPost } from '../../../lambda/core/ports.ts';
 import { hours } from '../../../lambda/core/time.ts';
-import { createForwardHandler } from '../../../lambda/forward/handler.ts';
-import { readForwardOptions } from '../../../lambda/forward/options.ts';
+import { createForwardHandler } from '../../../lambda/extensions/forward/handler.ts';
+import { readForwardOptions } from '../../../lambda/extensions/forward/options.ts';
+import { ROUTE_MARK_HEADER } from '../../../lambda/extensions/forward/protocol/route-mark.ts';
 import { publish } from '../../../lambda/oncehook.ts';
 import { aHangingApi, CURRENT } from '../../support/flows/a-hanging-api.ts';
 import { isProbe } from '../../support/route-server.ts';

@@ -10,8 +10,8 @@ import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts
 import { createSweepFunction } from '../../../lambda/entry/outbox-functions.ts';
 import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
-import { createForwardHandler } from '../../../lambda/forward/handler.ts';
-import { readForwardOptions } from '../../../lambda/forward/options.ts';
+import { createForwardHandler } from '../../../lambda/extensions/forward/handler.ts';
+import { readForwardOptions } from '../../../lambda/extensions/forward/options.ts';
 import {
   defineSources,
   type Handler,

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { asyncScheme, hmac } from '../../../lambda/oncehook.ts';
 import { bodyOf, event, make, SHOP } from '../../support/flows/a-receiver.ts';
-import { makeTenantReceiver } from './a-tenant-receiver.ts';
+import { makeTenantReceiver } from '../extensions/tenants/a-tenant-receiver.ts';
 
 describe('a compressed body', () => {
   const json = Buffer.from(event('evt_9'));

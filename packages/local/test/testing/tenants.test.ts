@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { encodeFixture } from '../../../../lambda/history/fixture.ts';
+import { encodeFixture } from '../../../../lambda/extensions/history/fixture.ts';
 import {
   defineSources,
   type Handler,

@@ -1,6 +1,9 @@
-import { type ForwardedAttempt, signForwardHeader } from '../../../../lambda/core/forward/forward-header.ts';
 import { days, epochMs, toEpochSeconds } from '../../../../lambda/core/time.ts';
-import { createNodeRoute } from '../../../../lambda/postgres/route/node-route.ts';
+import {
+  type ForwardedAttempt,
+  signForwardHeader,
+} from '../../../../lambda/extensions/forward/protocol/forward-header.ts';
+import { createNodeRoute } from '../../../../lambda/extensions/postgres/route/node-route.ts';
 import type { RouteOptions } from '../../../../lambda/postgres.ts';
 import { anApplication } from '../../../support/postgres/ambient/application.ts';
 import { PG } from '../../../support/postgres/ambient/clients.ts';

@@ -22,7 +22,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { catchError, of, take } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 import { epochMs } from '../../../../lambda/core/time.ts';
-import { MAX_FORWARDED_BYTES } from '../../../../lambda/postgres/route/body-limit.ts';
+import { MAX_FORWARDED_BYTES } from '../../../../lambda/extensions/postgres/route/body-limit.ts';
 import { afterCommit, nestInterceptor } from '../../../../lambda/postgres.ts';
 import { BODY, summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
 import { useServers } from '../../../support/postgres/conformance.ts';

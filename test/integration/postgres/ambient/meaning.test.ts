@@ -1,6 +1,6 @@
 import { Query } from 'pg';
 import { describe, expect, it } from 'vitest';
-import { intercept } from '../../../../lambda/postgres/adapters/intercept.ts';
+import { intercept } from '../../../../lambda/extensions/postgres/adapters/intercept.ts';
 import { afterCommit, ambient, outsideTransaction, postgres } from '../../../../lambda/postgres.ts';
 import { anApplication, caught } from '../../../support/postgres/ambient/application.ts';
 import { DRIZZLE, KYSELY, PG } from '../../../support/postgres/ambient/clients.ts';

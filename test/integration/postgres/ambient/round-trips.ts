@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { intercept } from '../../../../lambda/postgres/adapters/intercept.ts';
+import { intercept } from '../../../../lambda/extensions/postgres/adapters/intercept.ts';
 import { anApplication } from '../../../support/postgres/ambient/application.ts';
 import type { SharedClient } from '../../../support/postgres/ambient/clients.ts';
 import type { Servers } from '../../../support/postgres/servers.ts';

@@ -1,6 +1,6 @@
 import { PrismaPg } from '@prisma/adapter-pg';
 import { expect } from 'vitest';
-import { toJsonb } from '../../../../lambda/postgres/jsonb.ts';
+import { toJsonb } from '../../../../lambda/extensions/postgres/jsonb.ts';
 import { afterCommit, fromPrisma, postgres } from '../../../../lambda/postgres.ts';
 import { CREATE_PAYLOADS } from '../../../support/postgres/cases/payloads.ts';
 import { describeConformance, useServers } from '../../../support/postgres/conformance.ts';

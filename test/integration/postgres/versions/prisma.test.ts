@@ -1,6 +1,6 @@
 /** SQL handlers and routes on the default engine of Prisma 5 and 6, which `test/support/prisma-engine.cjs` runs as WebAssembly. */
 import { describe, expect, it } from 'vitest';
-import { sqlStateOf, toUnavailable } from '../../../../lambda/postgres/transaction/errors.ts';
+import { sqlStateOf, toUnavailable } from '../../../../lambda/extensions/postgres/transaction/errors.ts';
 import * as entry from '../../../../lambda/postgres.ts';
 import { anApplication, caught } from '../../../support/postgres/ambient/application.ts';
 import { COMMIT_CASES } from '../../../support/postgres/cases/commit.ts';

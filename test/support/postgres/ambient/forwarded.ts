@@ -1,10 +1,10 @@
+import { days, epochMs, toEpochSeconds } from '../../../../lambda/core/time.ts';
 import {
   FORWARD_HEADER,
   type ForwardedAttempt,
   signForwardHeader,
-} from '../../../../lambda/core/forward/forward-header.ts';
-import { ROUTE_MARK_HEADER } from '../../../../lambda/core/forward/route-mark.ts';
-import { days, epochMs, toEpochSeconds } from '../../../../lambda/core/time.ts';
+} from '../../../../lambda/extensions/forward/protocol/forward-header.ts';
+import { ROUTE_MARK_HEADER } from '../../../../lambda/extensions/forward/protocol/route-mark.ts';
 
 export const SECRET = 'whsec_test_only';
 export const BODY = '{"amount":10}';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { parseJson } from '../../../../lambda/core/encoding/json.ts';
-import { toJsonb } from '../../../../lambda/postgres/jsonb.ts';
+import { toJsonb } from '../../../../lambda/extensions/postgres/jsonb.ts';
 import type { Cases, Fixture } from '../fixture.ts';
 
 /** Each payload, and PostgreSQL's text for the stored value. */

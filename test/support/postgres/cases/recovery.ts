@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { Permanent } from '../../../../lambda/core/handler/handler-errors.ts';
 import { isPossiblyApplied } from '../../../../lambda/core/inbox/generation.ts';
 import { days } from '../../../../lambda/core/time.ts';
-import { PRUNE_BATCH } from '../../../../lambda/postgres/transaction/tables.ts';
+import { PRUNE_BATCH } from '../../../../lambda/extensions/postgres/transaction/tables.ts';
 import { lostResponse } from '../../protocol.ts';
 import { type Body, type Cases, createGate, type Fixture, KEY, LEASE_MS } from '../fixture.ts';
 

@@ -3,11 +3,11 @@
  * Run it with `node test/tools/bench/history/corrections.ts`.
  */
 import { gzipSync } from 'node:zlib';
-import { buildSave } from '../../../../lambda/adapters/history/history-item.ts';
 import { encodeItem } from '../../../../lambda/core/encoding/attribute-value.ts';
-import { newRecord } from '../../../../lambda/core/history/history-record.ts';
 import type { Envelope } from '../../../../lambda/core/queue/envelope.ts';
 import { epochMs, toIso } from '../../../../lambda/core/time.ts';
+import { buildSave } from '../../../../lambda/extensions/history/adapters/history-item.ts';
+import { newRecord } from '../../../../lambda/extensions/history/records/history-record.ts';
 import { TABLES } from '../../../support/config.ts';
 import { createHistoryStore } from '../../../support/history/store.ts';
 import { HISTORY_CONFIG } from '../../../support/history-table.ts';

@@ -9,11 +9,11 @@ import { createOperatorSequences } from '../../../../cli/aws/operator-sequences.
 import { run } from '../../../../cli/run.ts';
 import type { Context } from '../../../../cli/toolkit/context.ts';
 import { attentionOf } from '../../../../lambda/adapters/dynamodb/inbox-item.ts';
-import { buildSave } from '../../../../lambda/adapters/history/history-item.ts';
 import { encodeItem } from '../../../../lambda/core/encoding/attribute-value.ts';
-import { newRecord } from '../../../../lambda/core/history/history-record.ts';
 import type { Envelope } from '../../../../lambda/core/queue/envelope.ts';
 import { plus, toIso } from '../../../../lambda/core/time.ts';
+import { buildSave } from '../../../../lambda/extensions/history/adapters/history-item.ts';
+import { newRecord } from '../../../../lambda/extensions/history/records/history-record.ts';
 import { defineSources, stripe } from '../../../../lambda/oncehook.ts';
 import type { Item } from '../../../../packages/local/services/dynamodb/embedded/attribute-value.ts';
 import { itemSize } from '../../../../packages/local/services/dynamodb/embedded/item-size.ts';

@@ -2,9 +2,9 @@ import { on } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { EventQuery } from '../../../../cli/records/list-events.ts';
-import { buildSave } from '../../../../lambda/adapters/history/history-item.ts';
-import { newRecord } from '../../../../lambda/core/history/history-record.ts';
 import { epochMs } from '../../../../lambda/core/time.ts';
+import { buildSave } from '../../../../lambda/extensions/history/adapters/history-item.ts';
+import { newRecord } from '../../../../lambda/extensions/history/records/history-record.ts';
 import { createHistoryStore } from '../../../support/history/store.ts';
 import { HISTORY_CONFIG } from '../../../support/history-table.ts';
 

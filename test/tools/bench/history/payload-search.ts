@@ -3,10 +3,10 @@
  * Run it with `node test/tools/bench/history/payload-search.ts`.
  */
 import { gzipSync } from 'node:zlib';
-import { buildSave } from '../../../../lambda/adapters/history/history-item.ts';
-import { newRecord } from '../../../../lambda/core/history/history-record.ts';
 import type { Envelope } from '../../../../lambda/core/queue/envelope.ts';
 import { epochMs } from '../../../../lambda/core/time.ts';
+import { buildSave } from '../../../../lambda/extensions/history/adapters/history-item.ts';
+import { newRecord } from '../../../../lambda/extensions/history/records/history-record.ts';
 import { createHistoryStore } from '../../../support/history/store.ts';
 import { HISTORY_CONFIG } from '../../../support/history-table.ts';
 import { printHeading, printRow } from '../budget.ts';

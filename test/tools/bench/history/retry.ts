@@ -4,10 +4,10 @@
  */
 
 import { attentionOf } from '../../../../lambda/adapters/dynamodb/inbox-item.ts';
-import { buildSave } from '../../../../lambda/adapters/history/history-item.ts';
 import { encodeItem } from '../../../../lambda/core/encoding/attribute-value.ts';
-import { newRecord, withExpiry } from '../../../../lambda/core/history/history-record.ts';
 import { epochMs, toIso } from '../../../../lambda/core/time.ts';
+import { buildSave } from '../../../../lambda/extensions/history/adapters/history-item.ts';
+import { newRecord, withExpiry } from '../../../../lambda/extensions/history/records/history-record.ts';
 import { TABLES } from '../../../support/config.ts';
 import { createHistoryStore } from '../../../support/history/store.ts';
 import { HISTORY_CONFIG } from '../../../support/history-table.ts';

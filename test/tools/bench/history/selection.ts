@@ -4,7 +4,7 @@
  */
 import type { BatchGetItemInput, QueryInput } from '@aws-sdk/client-dynamodb';
 import { HISTORY } from '../../../../lambda/contract.ts';
-import { indexKeysOf, timeOf } from '../../../../lambda/core/history/timeline.ts';
+import { indexKeysOf, timeOf } from '../../../../lambda/extensions/history/records/timeline.ts';
 import { receiptOf, runSearch, type SearchOptions, storeEvents } from '../../../support/long-search.ts';
 import { printHeading, printRow } from '../budget.ts';
 

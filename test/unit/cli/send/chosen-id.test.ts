@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { prepareDelivery } from '../../../../cli/send/prepare-delivery.ts';
 import { samplesOf } from '../../../../cli/send/samples-of.ts';
 import { createSchemeSigner } from '../../../../cli/send/signer.ts';
-import { encodeFixture } from '../../../../lambda/history/fixture.ts';
+import { encodeFixture } from '../../../../lambda/extensions/history/fixture.ts';
 import { type AnyPreset, github, gitlab, hmac, shopify } from '../../../../lambda/oncehook.ts';
 import { typesAt } from '../../../../lambda/providers/engine/read-location.ts';
 import { readRequest } from '../../../../lambda/receive/request.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readLimited } from '../../../../cli/terminal/read-limited.ts';
 import { readSecret } from '../../../../cli/toolkit/new-secret.ts';
-import { encodeFixture } from '../../../../lambda/history/fixture.ts';
+import { encodeFixture } from '../../../../lambda/extensions/history/fixture.ts';
 import { defineSources, stripe, twilio } from '../../../../lambda/oncehook.ts';
 import { readSecretValues } from '../../../../packages/local/services/secrets/read-secret-values.ts';
 import { testReceiver } from '../../../../packages/local/testing.ts';

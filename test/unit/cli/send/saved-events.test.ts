@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { encodeFixture } from '../../../../lambda/history/fixture.ts';
+import { encodeFixture } from '../../../../lambda/extensions/history/fixture.ts';
 import { anOperator, aResponse, postTo } from '../../../support/cli/an-operator.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { createReceiver } from '../../../support/receiver.ts';

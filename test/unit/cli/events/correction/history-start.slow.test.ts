@@ -1,9 +1,9 @@
 import { DeleteItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import type { Metrics } from '../../../../../cli/aws/metrics.ts';
-import { withExpiry } from '../../../../../lambda/core/history/history-record.ts';
 import { days, hours, plus, seconds, toIso } from '../../../../../lambda/core/time.ts';
 import { UserError } from '../../../../../lambda/core/user-error.ts';
+import { withExpiry } from '../../../../../lambda/extensions/history/records/history-record.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { timeOf } from '../../../../../lambda/core/history/timeline.ts';
 import { days, hours, toIso } from '../../../../../lambda/core/time.ts';
+import { timeOf } from '../../../../../lambda/extensions/history/records/timeline.ts';
 import { type Handler, Permanent } from '../../../../../lambda/oncehook.ts';
 import { aBadRelease } from '../../../../support/history/a-bad-release.ts';
 

@@ -3,8 +3,8 @@ import type { IndexEntry } from '../../../../../cli/aws/operator-history.ts';
 import { requireHistory } from '../../../../../cli/records/event-services.ts';
 import { listEvents } from '../../../../../cli/records/list-events.ts';
 import { searchHistory } from '../../../../../cli/records/search-history.ts';
-import { newRecord } from '../../../../../lambda/core/history/history-record.ts';
-import { indexKeysOf } from '../../../../../lambda/core/history/timeline.ts';
+import { newRecord } from '../../../../../lambda/extensions/history/records/history-record.ts';
+import { indexKeysOf } from '../../../../../lambda/extensions/history/records/timeline.ts';
 import { aTenantLedger } from '../../../../support/history/a-tenant-ledger.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { listEvents, listParked } from '../../../../../cli/records/list-events.ts';
-import { readFixture } from '../../../../../lambda/history/fixture.ts';
+import { readFixture } from '../../../../../lambda/extensions/history/fixture.ts';
 import { createTestSystem, isHistoryCall } from '../../../../support/history/test-system.ts';
 import { sdkError } from '../../../../support/protocol.ts';
 

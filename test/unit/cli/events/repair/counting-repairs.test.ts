@@ -1,7 +1,7 @@
 /** The requests with which `events repair --stop` counts the repairs. */
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { expect, it } from 'vitest';
-import { EVENT_TIMELINES, partitionsOf } from '../../../../../lambda/core/history/timeline.ts';
+import { EVENT_TIMELINES, partitionsOf } from '../../../../../lambda/extensions/history/records/timeline.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { days, toIso } from '../../../../../lambda/core/time.ts';
 import { UserError } from '../../../../../lambda/core/user-error.ts';
-import { forward } from '../../../../../lambda/entry/forward.ts';
+import { forward } from '../../../../../lambda/extensions/forward/forward.ts';
 import { type Handler, type OrderRule, Permanent } from '../../../../../lambda/oncehook.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
 import { isHistoryCall } from '../../../../support/history/test-system.ts';

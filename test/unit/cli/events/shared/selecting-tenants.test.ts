@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readBacklog } from '../../../../../cli/records/waiting.ts';
-import { newRecord } from '../../../../../lambda/core/history/history-record.ts';
+import { newRecord } from '../../../../../lambda/extensions/history/records/history-record.ts';
 import { aTenantLedger, book, failing, paid } from '../../../../support/history/a-tenant-ledger.ts';
 import { createTestSystem } from '../../../../support/history/test-system.ts';
 import { EVENTS } from '../../../../support/receiver.ts';

@@ -3,8 +3,8 @@ import { discardEvents } from '../../../../../../cli/console/server/resolve-park
 import { listParked } from '../../../../../../cli/records/list-events.ts';
 import { isPossiblyApplied } from '../../../../../../lambda/core/inbox/generation.ts';
 import { seconds } from '../../../../../../lambda/core/time.ts';
+import { outcomeOfRow } from '../../../../../../lambda/extensions/reconcile/event-status.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
-import { outcomeOfRow } from '../../../../../../lambda/reconcile/event-status.ts';
 import { aBadRelease, credit } from '../../../../../support/history/a-bad-release.ts';
 import { aParkedEvent, DISCARD } from '../../../../../support/history/a-parked-event.ts';
 import { anOutage } from '../../../../../support/history/an-outage.ts';

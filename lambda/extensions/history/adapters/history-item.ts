@@ -1,0 +1,147 @@
+/**
+ * The codec of history items. One item holds an event's metadata, tags and payload, so one write stores, retains or
+ * erases all of them atomically. Each tag has a sparse index of its own.
+ */
+import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import type { WireItem } from '../../../adapters/dynamodb/wire-item.ts';
+import { HISTORY } from '../../../contract.ts';
+import { OncehookError } from '../../../core/errors.ts';
+import type { Envelope } from '../../../core/queue/envelope.ts';
+import { decodeEnvelope, encodeEnvelope } from '../../../core/queue/envelope-codec.ts';
+import type { EpochMs, EpochSeconds } from '../../../core/time.ts';
+import type { HistoryRecord } from '../records/history-record.ts';
+import { EMPTY_ALL_SLOTS, RESPONSE_SLOTS, type SlotWrites } from '../records/route-response.ts';
+import { indexKeysOf, timelineOf } from '../records/timeline.ts';
+
+/** Raise it when the stored shape changes, and keep reading every older one. */
+const VERSION = 1;
+
+/** The attributes that commands can read only with the payload policy. */
+export interface StoredPayload {
+  /** The envelope's `body` is unused, because the body is stored in `gzipped`. */
+  readonly envelope: Envelope;
+  /** Absent if the record has a `bodyId`. */
+  readonly gzipped: Uint8Array | undefined;
+  /** Set if the item held a record that has expired. Its effects are then removed. */
+  readonly replacesExpired?: boolean;
+}
+
+/** The attributes with the effects of the last application, and of the one before it. Both are payload. */
+export const EFFECTS_ATTRIBUTES = ['effects', 'effectsBefore'] as const;
+
+const METADATA = [
+  HISTORY.partitionKey,
+  HISTORY.ttlAttribute,
+  HISTORY.bodyIndex,
+  ...HISTORY.tagIndexes,
+  ...HISTORY.metadataAttributes,
+];
+
+/** Request parameters that read the named attributes only. */
+const projectionOf = (names: readonly string[]) => ({
+  ProjectionExpression: names.map((name) => `#${name}`).join(', '),
+  ExpressionAttributeNames: placeholdersOf(names),
+});
+
+const placeholdersOf = (names: readonly string[]): Record<string, string> =>
+  Object.fromEntries(names.map((name) => [`#${name}`, name]));
+
+/** Request parameters that read a record without its payload. */
+export const metadataOnly = (): ReturnType<typeof projectionOf> => projectionOf(METADATA);
+
+/** The attribute that stores one response body. Like `payload`, it requires permission to read payloads. */
+const slotAttribute = (slot: number): string => `response${slot}`;
+
+/** Request parameters that read a record with the bodies of its responses. */
+export const withResponseBodies = (): ReturnType<typeof projectionOf> =>
+  projectionOf([...METADATA, ...RESPONSE_SLOTS.map(slotAttribute)]);
+
+export const encodeWithoutBody = (envelope: Envelope): string =>
+  encodeEnvelope({ ...envelope, body: { kind: 'inline', bytes: new Uint8Array() } });
+
+/**
+ * Writes the next revision. The condition stops a writer that read the record before an erasure, a discard or another
+ * attempt from undoing it.
+ *
+ * @param payload `undefined` leaves the stored payload unchanged. `erase` also removes response bodies and effects.
+ */
+export function buildSave(
+  table: string,
+  record: HistoryRecord,
+  payload: StoredPayload | 'erase' | undefined,
+  slots: SlotWrites = payload === 'erase' ? EMPTY_ALL_SLOTS : new Map(),
+): UpdateItemCommandInput {
+  const { key, revision, expiresAt, tags, bodyId, ...fields } = record;
+  const { partition, position } = indexKeysOf(timelineOf(record), key, record.receivedAt, record.itemIndex);
+  const attributes: Readonly<Record<string, AttributeValue | undefined>> = {
+    revision: { N: String(revision + 1) },
+    record: { S: JSON.stringify({ v: VERSION, ...fields }) },
+    [HISTORY.timeIndex]: { S: partition },
+    [HISTORY.indexSortKey]: { S: position },
+    [HISTORY.ttlAttribute]: expiresAt === undefined ? undefined : { N: String(expiresAt) },
+    [HISTORY.bodyIndex]: stringValue(bodyId),
+    ...Object.fromEntries(HISTORY.tagIndexes.map((name, n) => [name, stringValue(tags[n])])),
+    ...(payload === 'erase' && { envelope: undefined, payload: undefined }),
+    ...((payload === 'erase' || payload?.replacesExpired === true) &&
+      Object.fromEntries(EFFECTS_ATTRIBUTES.map((name) => [name, undefined]))),
+    ...(typeof payload === 'object' && {
+      envelope: { S: encodeWithoutBody(payload.envelope) },
+      payload: payload.gzipped === undefined ? undefined : { B: payload.gzipped },
+    }),
+    ...Object.fromEntries([...slots].map(([slot, B]) => [slotAttribute(slot), B === undefined ? undefined : { B }])),
+  };
+  const sets: string[] = [];
+  const removes: string[] = [];
+  const values: WireItem = revision === 0 ? {} : { ':seen': { N: String(revision) } };
+  for (const [name, value] of Object.entries(attributes)) {
+    if (value === undefined) removes.push(`#${name}`);
+    else {
+      sets.push(`#${name} = :${name}`);
+      values[`:${name}`] = value;
+    }
+  }
+  return {
+    TableName: table,
+    Key: { id: { S: key } },
+    UpdateExpression: `SET ${sets.join(', ')}${removes.length === 0 ? '' : ` REMOVE ${removes.join(', ')}`}`,
+    ConditionExpression: revision === 0 ? 'attribute_not_exists(#revision)' : '#revision = :seen',
+    ExpressionAttributeNames: placeholdersOf(Object.keys(attributes)),
+    ExpressionAttributeValues: values,
+  };
+}
+
+const stringValue = (S: string | undefined): AttributeValue | undefined => (S === undefined ? undefined : { S });
+
+/** @throws OncehookError `ROW_UNREADABLE` for a version that this code does not know. */
+export function decodeHistoryRecord(item: WireItem): HistoryRecord {
+  const { v, ...fields }: HistoryRecord & { readonly v: unknown } = JSON.parse(item['record']?.S ?? '{}');
+  if (v !== VERSION) {
+    const message = `A history record has version ${String(v)}, but this code reads ${VERSION}. Upgrade Oncehook.`;
+    throw new OncehookError('ROW_UNREADABLE', message, { retryable: false });
+  }
+  const expiresAt = item[HISTORY.ttlAttribute]?.N;
+  return {
+    ...fields,
+    key: item[HISTORY.partitionKey]?.S ?? '',
+    revision: Number(item['revision']?.N),
+    expiresAt: expiresAt === undefined ? undefined : (Number(expiresAt) as EpochSeconds),
+    tags: HISTORY.tagIndexes.flatMap((name) => item[name]?.S ?? []),
+    bodyId: item[HISTORY.bodyIndex]?.S,
+  };
+}
+
+export function decodePayload(item: WireItem): StoredPayload | undefined {
+  const envelope = item['envelope']?.S;
+  return envelope === undefined ? undefined : { envelope: decodeEnvelope(envelope), gzipped: item['payload']?.B };
+}
+
+/** Returns the start of each stored response body, keyed by the time of the response. */
+export function decodeResponseBodies(item: WireItem): ReadonlyMap<EpochMs, Uint8Array> {
+  const { responses = [] } = decodeHistoryRecord(item);
+  return new Map(
+    responses.flatMap(({ at, slot }) => {
+      const body = slot === undefined ? undefined : item[slotAttribute(slot)]?.B;
+      return body === undefined ? [] : [[at, body]];
+    }),
+  );
+}

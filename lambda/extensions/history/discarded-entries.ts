@@ -1,0 +1,66 @@
+/** Finds the discards that a claim would not find, such as those of a batch's entries, which have their own records. */
+import type { InboxStore } from '../../adapters/dynamodb/inbox-store.ts';
+import { OncehookError } from '../../core/errors.ts';
+import type { InboundEvent } from '../../core/event.ts';
+import { inboxKey } from '../../core/inbox/inbox-key.ts';
+import { summarise } from '../../core/outcome.ts';
+import type { Clock } from '../../core/ports.ts';
+import type { Envelope } from '../../core/queue/envelope.ts';
+import { days } from '../../core/time.ts';
+import type { HistoryTable } from './adapters/history-table.ts';
+import { isDiscardedDelivery, TOMBSTONE_DAYS } from './records/history-record.ts';
+
+interface DiscardDeps {
+  readonly table: Pick<HistoryTable, 'read'>;
+  readonly inbox: Pick<InboxStore, 'read'>;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+/** Half of the SDK's connection pool. */
+const READS_AT_ONCE = 25;
+
+/** The entries that no operator has discarded. @throws OncehookError `STORE_UNAVAILABLE` */
+export async function omitDiscarded(
+  deps: DiscardDeps,
+  entries: readonly InboundEvent[],
+): Promise<readonly InboundEvent[]> {
+  const discarded: boolean[] = [];
+  try {
+    for (let n = 0; n < entries.length; n += READS_AT_ONCE) {
+      const group = entries.slice(n, n + READS_AT_ONCE);
+      discarded.push(...(await Promise.all(group.map((entry) => isDiscarded(deps, entry)))));
+    }
+  } catch (cause) {
+    const message = `cannot check the batch for discarded entries: ${summarise(cause).name}`;
+    throw new OncehookError('STORE_UNAVAILABLE', message, { retryable: true, cause });
+  }
+  return entries.filter((_, n) => discarded[n] === false);
+}
+
+/** Whether an operator has discarded this delivery and erased its event. It is `false` if history is unreadable. */
+export async function isErased(
+  table: DiscardDeps['table'],
+  { source, eventId, receivedAt }: Envelope,
+): Promise<boolean> {
+  const record = await table.read(inboxKey(source, eventId)).catch(() => undefined);
+  return record?.erased !== undefined && isDiscardedDelivery(record, receivedAt);
+}
+
+async function isDiscarded({ table, inbox, clock }: DiscardDeps, entry: InboundEvent): Promise<boolean> {
+  const { key, source, receivedAt, itemIndex, earlierIds = [] } = entry;
+  const record = await table.read(key);
+  if (record !== undefined) return isDiscardedDelivery(record, receivedAt);
+
+  // If an earlier release parked the entry, it was discarded under that release's ID, which other entries may share.
+  for (const { eventId } of earlierIds) {
+    const earlier = await table.read(inboxKey(source, eventId));
+    const isSameEntry = earlier?.receivedAt === receivedAt && earlier.itemIndex === itemIndex;
+    if (isSameEntry && isDiscardedDelivery(earlier, receivedAt)) return true;
+  }
+
+  // A parked batch can outlive the history record of a discarded entry. A parked entry loses its record only after a
+  // discard or an erasure, so an old entry that is parked and has no record counts as discarded.
+  if (clock.now() - receivedAt < days(TOMBSTONE_DAYS)) return false;
+  const row = await inbox.read(key);
+  return row?.status === 'parked' && (row.failedAt ?? 0) >= receivedAt;
+}

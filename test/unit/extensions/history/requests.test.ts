@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { createTestSystem, isHistoryCall } from '../../../support/history/test-system.ts';
+
+async function aQueuedSource() {
+  const h = await createTestSystem();
+  return {
+    ...h,
+    deliver: (type = 'paid') => h.deliver('e1', type, {}, 'queued'),
+    record: () => h.services.history?.read('queued#e1'),
+    /** The DynamoDB requests that `act` causes. */
+    async requestsOf(act: () => Promise<unknown>): Promise<readonly string[]> {
+      const before = h.stage.calls.length;
+      await act();
+      const names = { GetItemCommand: 'read', UpdateItemCommand: 'write' } as Record<string, string>;
+      return h.stage.calls.slice(before).map((call) => (isHistoryCall(call) ? `${names[call.name]}` : 'inbox'));
+    },
+  };
+}
+
+describe('history requests for a queued event', () => {
+  it('reads the record of a new event once', async () => {
+    const h = await aQueuedSource();
+
+    expect(await h.requestsOf(h.deliver)).toEqual(['write']);
+    expect(await h.requestsOf(h.workAll)).toEqual(['inbox', 'read', 'inbox', 'write']);
+    expect(await h.record()).toMatchObject({ state: 'finished', expiresAt: expect.any(Number) });
+  });
+
+  it('leaves a finished record finished while its duplicate waits, and then records the delivery', async () => {
+    const h = await aQueuedSource();
+    await h.deliver();
+    await h.workAll();
+
+    expect(await h.requestsOf(h.deliver)).toEqual(['write']);
+    expect(await h.record()).toMatchObject({ state: 'finished' });
+    expect(await h.requestsOf(h.workAll)).toEqual(['inbox', 'read', 'write']);
+    expect(await h.record()).toMatchObject({ state: 'finished', redeliveredAt: [h.clock.now()] });
+  });
+
+  it('suspends the expiry of a finished record when a redelivery is claimed again', async () => {
+    const h = await aQueuedSource();
+    await h.deliver();
+    await h.workAll();
+    await h.passDays(20);
+    h.deployFailing('paid');
+
+    await h.deliver();
+    await h.workAll();
+
+    expect(await h.record()).toMatchObject({ state: 'queued', expiresAt: undefined });
+  });
+
+  it('keeps an erasure that happens between the claim and the last write', async () => {
+    const h = await aQueuedSource();
+    await h.deliver();
+    h.stage.intercept(({ name }) => {
+      if (name !== 'TransactWriteItemsCommand') return undefined;
+      h.stage.intercept(undefined);
+      return { wait: erase() };
+    });
+    async function erase(): Promise<void> {
+      const record = await h.record();
+      const erased = { at: h.clock.now(), by: 'robin', reason: 'request' };
+      if (record !== undefined) await h.services.history?.save({ ...record, erased, tags: [] }, 'erase');
+    }
+
+    await h.workAll();
+
+    expect(await h.record()).toMatchObject({ state: 'finished', erased: { by: 'robin' }, tags: [] });
+    expect((await h.items())[0]).not.toHaveProperty('payload');
+  });
+});
