@@ -27,7 +27,7 @@ jobs:
       - name: Require the main branch
         if: ${{ !inputs.dry-run }}
         run: test "$GITHUB_REF" = refs/heads/main
-      - run: npm ci
+      - run: npm ci --strict-allow-scripts
       - run: npm run release
       - uses: actions/upload-artifact@v6
         with: { name: release, path: dist/release/*.tgz, if-no-files-found: error }
