@@ -128,13 +128,7 @@ describe('a project made by init', () => {
     app = deployedApp({ ...place, environment }, project, 'Webhooks', signingSecret);
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const tarball = join(root, `dist/oncehook-${version}.tgz`);
-    // Unset `allow_scripts`: npm passes the checkout's value to this process as an environment variable, but rejects
-    // that variable in a nested install.
-    const env = {
-      ...process.env,
-      npm_config_allow_scripts: undefined,
-      npm_config_before: projectEnvironment['npm_config_before'],
-    };
+    const env = { ...process.env, npm_config_before: projectEnvironment['npm_config_before'] };
     execFileSync('npx', ['--yes', `--package=${tarball}`, 'oncehook', 'init', 'webhooks'], { cwd: folder, env });
     seedModules(project);
     execFileSync('npm', ['install', '--prefer-offline'], { cwd: project, env });
