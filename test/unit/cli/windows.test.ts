@@ -18,8 +18,8 @@ it.each(['start', 'test', 'verify:aws', 'demo', 'soak'])('npm run %s asks for WS
   expect(runOnWindows(`pre${name}`)).toMatchObject({ status: 1, stderr: expect.stringMatching(/Use WSL: \S+\n$/) });
 });
 
-it('npm run init recommends WSL if Node.js is too old', () => {
-  expect(runOnWindows('init')).toMatchObject({ status: 1, stderr: expect.stringContaining('use WSL') });
+it('npm run init needs neither WSL nor a newer Node.js', () => {
+  expect(runOnWindows('init')).toMatchObject({ status: 0, stderr: '' });
 });
 
 it.each([
