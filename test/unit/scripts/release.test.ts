@@ -11,6 +11,8 @@ function packedBeside(...published: readonly string[]): readonly string[] {
     const known = published.map((name) => `*" ${name}@"*) echo 0.1.0 ;;`).join('\n');
     const npm = `#!/bin/sh\necho "$*" >> "${folder}/asked"\ncase "$1" in view) case " $*" in\n${known}\nesac ;; esac\n`;
     writeFileSync(join(folder, 'npm'), npm, { mode: 0o755 });
+    // A ZIP download has no `.git`, so the real git could not report its status.
+    writeFileSync(join(folder, 'git'), '#!/bin/sh\n', { mode: 0o755 });
     const env = { ...process.env, PATH: `${folder}:${process.env['PATH']}` };
     spawnSync(process.execPath, ['scripts/release.ts'], { env });
     const asked = readFileSync(join(folder, 'asked'), 'utf8');
