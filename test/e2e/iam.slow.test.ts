@@ -20,6 +20,7 @@ import { epochMs } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
 import { covers } from '../../packages/local/gateway/iam/grants.ts';
 import type { Access } from '../../packages/local/stack/specs/function-role.ts';
+import { TEST_ENTRY } from '../support/app/paths.ts';
 import { API_KEY, type ProviderApiServer, startProviderApi } from '../support/provider-api.ts';
 import {
   type DeliveryResponse,
@@ -29,10 +30,8 @@ import {
 } from '../support/providers/official-senders.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 
-const CONSUMER = join(import.meta.dirname, '../../lambda/webhooks.ts');
-
 const sourcesModule = (apiUrl: string): string => `
-  export { consumer } from ${JSON.stringify(CONSUMER)};
+  export { consumer } from ${JSON.stringify(TEST_ENTRY)};
   import { defineSources, hours, RetryLater, standardWebhooks, stripe, tables } from 'oncehook';
 
   const credit = async (event, work) => {

@@ -9,12 +9,13 @@ import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startGuardian } from '../../packages/local/base/guardian.ts';
 import { listenOnLoopback } from '../../packages/local/base/loopback-server.ts';
 import type { LocalState } from '../../packages/local/emulator/state-file.ts';
+import { TEST_APP } from '../support/app/paths.ts';
 import { childrenOf, type ProcessRow, remainingOf } from '../support/process-list.ts';
 import { send, standardDelivery, stripeDelivery } from '../support/providers/official-senders.ts';
 import { type Gate, startGate } from './gate.ts';
 
 const PROJECT_ROOT = resolve(import.meta.dirname, '../..');
-/** This repository's CDK app, with an entry module that the test supplies. */
+/** A CDK app with an entry module that the test supplies. */
 const VARIANT = join(PROJECT_ROOT, 'test/support/variant');
 
 let folder: string;
@@ -48,7 +49,7 @@ interface Runner {
 function startRunner(
   args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
-  cwd = PROJECT_ROOT,
+  cwd = TEST_APP,
 ): Runner {
   const child = spawn(process.execPath, [join(PROJECT_ROOT, 'packages/local/main.ts'), ...args], {
     cwd,

@@ -1,12 +1,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { GetCommand, UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Notice } from '../../packages/local/emulator/follow-changes.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
+import { TEST_ENTRY } from '../support/app/paths.ts';
 import {
   githubDelivery,
   type SignedDelivery,
@@ -30,7 +31,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const secretOf = (aws: LocalAws, source: string): string => aws.secrets[source]?.[0] ?? '';
 
-describe('the project’s own stack on the local emulator', () => {
+describe('the test application on the local emulator', () => {
   let aws: LocalAws;
   let clients: Clients;
   let stateFile: string;
@@ -58,7 +59,7 @@ describe('the project’s own stack on the local emulator', () => {
       apiUrl: aws.apiUrl,
       consoleUrl: aws.consoleUrl,
       webhooksUrl: `${aws.apiUrl}/webhooks`,
-      entry: resolve('lambda/webhooks.ts'),
+      entry: TEST_ENTRY,
       region: 'us-east-1',
       credentials: aws.credentials,
       endpoints: aws.endpoints,
@@ -197,7 +198,7 @@ describe('the project’s own stack on the local emulator', () => {
     expect(state.tables.map(({ key }: { key: string }) => key)).toEqual(['accounts', 'outbox', 'inbox', 'sequences']);
     const [accounts] = state.tables;
     // The consumer may or may not have counted the receipt by then.
-    expect(accounts.rows).toContainEqual(['cus_console', '7', 'eur', '1', expect.stringMatching(/^1?$/)]);
+    expect(accounts.rows).toContainEqual(['cus_console', '7', '1', expect.stringMatching(/^1?$/)]);
     for (const secret of Object.values(aws.secrets).flat()) expect(text).not.toContain(secret);
   });
 

@@ -27,6 +27,7 @@ import type { StackSource } from '../../packages/local/stack/synth/stack-source.
 import { resourcesOf } from '../../packages/local/stack/template/resource-types.ts';
 import type { Template } from '../../packages/local/stack/template/template.ts';
 import { callerEnvironment, type LocalCaller } from '../../packages/local/test/fixtures/caller-environment.ts';
+import { TEST_ENTRY } from '../support/app/paths.ts';
 import { type CliRun, runCli } from '../support/cli/cli-process.ts';
 import { API_KEY, type ProviderApiServer, startProviderApi } from '../support/provider-api.ts';
 import {
@@ -40,10 +41,8 @@ import { startTestAws } from '../support/start-test-aws.ts';
 import { createVariantStack } from '../support/variant/variant-stack.ts';
 import { type Ledger, startLedger } from './ledger.ts';
 
-const LAMBDA = join(import.meta.dirname, '../../lambda');
-
 const sourcesModule = (ledgerUrl: string): string => `
-  export { consumer } from ${JSON.stringify(join(LAMBDA, 'webhooks.ts'))};
+  export { consumer } from ${JSON.stringify(TEST_ENTRY)};
   import { defineSources, standardWebhooks, tables } from 'oncehook';
 
   const credit = async (event, work) => {

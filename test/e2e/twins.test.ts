@@ -9,10 +9,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { closeServer, listenOnLoopback } from '../../packages/local/base/loopback-server.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
 import { readOutcomeLine } from '../../packages/local/functions/outcome-line.ts';
+import { TEST_HANDLERS } from '../support/app/paths.ts';
 import { send, stripeDelivery, stripeThinDelivery } from '../support/providers/official-senders.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
-
-const LAMBDA = join(import.meta.dirname, '../../lambda');
 
 /**
  * Handlers for a change that Stripe sends as both a snapshot and a thin event.
@@ -21,7 +20,7 @@ const sourcesModule = (port: number) => `
   import Stripe from ${JSON.stringify(fileURLToPath(import.meta.resolve('stripe')))};
   import { DynamoDBClient, PutItemCommand } from ${JSON.stringify(fileURLToPath(import.meta.resolve('@aws-sdk/client-dynamodb')))};
   import { defineSources, Permanent, stripe, tables } from 'oncehook';
-  import { credit } from ${JSON.stringify(join(LAMBDA, 'handlers/credit.ts'))};
+  import { credit } from ${JSON.stringify(TEST_HANDLERS)};
 
   const stripeApi = new Stripe('sk_test_unused', { protocol: 'http', host: '127.0.0.1', port: ${port} });
   const creditPaid = (work, invoice) => credit(work, invoice.customer, invoice.amount_paid);

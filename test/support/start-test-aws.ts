@@ -7,10 +7,11 @@ import { createAppStack } from '../../packages/local/stack/synth/app-stack.ts';
 import type { BuiltStack, StackSource } from '../../packages/local/stack/synth/stack-source.ts';
 import { resourcesOf } from '../../packages/local/stack/template/resource-types.ts';
 import { recordOf } from '../../packages/local/stack/template/template.ts';
+import { TEST_APP } from './app/paths.ts';
 import { createVariantStack } from './variant/variant-stack.ts';
 
 export interface TestAwsOptions extends LocalAwsOptions {
-  /** The path of a sources module that replaces the example's. */
+  /** The path of a sources module that replaces the test application's. */
   readonly entry?: string;
   /** esbuild plugins that modify the functions' code. */
   readonly plugins?: readonly Plugin[];
@@ -24,7 +25,7 @@ const INSTANCES = 4;
  * between 0.4 and 0.6. The fault runs need the whole range, so they call `startLocalAws` instead.
  */
 export function startTestAws({ entry, plugins, pool, stack, ...options }: TestAwsOptions = {}): Promise<LocalAws> {
-  const { directory = process.cwd(), receiver, sourcesFile } = options;
+  const { directory = TEST_APP, receiver, sourcesFile } = options;
   const defaultStack: NonNullable<typeof stack> = (run) =>
     entry === undefined
       ? createAppStack({ ...run, directory, receiver, sourcesFile })

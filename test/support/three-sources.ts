@@ -2,7 +2,7 @@ import { defineSources, github, standardWebhooks, stripe } from 'oncehook';
 
 const nothing = async (): Promise<void> => {};
 
-/** The example's three sources with empty handlers, for tests that must not depend on the project's handlers. */
+/** Three sources with empty handlers, for tests that run no handler. */
 export const sources = defineSources({
   stripe: { provider: stripe(), on: { 'invoice.paid': nothing } },
   github: { provider: github(), on: { push: nothing } },

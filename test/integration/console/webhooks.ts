@@ -9,20 +9,18 @@ import {
   stripe,
   tables,
 } from 'oncehook';
-import { countCommits } from '../../../lambda/handlers/count-commits.ts';
-import { credit } from '../../../lambda/handlers/credit.ts';
-import type { InvoicePaid } from '../../../lambda/handlers/credit-invoice.ts';
+import { countCommits, credit, type InvoicePaid } from '../../support/app/lambda/handlers.ts';
 
 const creditInvoice: Handler<InvoicePaid> = async (event, work) => {
   const { customer, amount_paid: amount } = event.body.data.object;
   await work.step('raise-quota', async () => ({ plan: 'pro', requests: 50_000 }));
-  credit(work, String(customer), amount);
+  credit(work, customer, amount);
   return { credited: amount };
 };
 
 /** Parks the event until the account exists, so that a test can fix the cause and redrive. */
 const refundCharge: Handler<InvoicePaid> = async (event, work) => {
-  const accountId = String(event.body.data.object.customer);
+  const accountId = event.body.data.object.customer;
   const account = await work.get({ TableName: tables.accounts, Key: { accountId }, attributes: ['balance'] });
   if (account === undefined) throw new Permanent(`account ${accountId} does not exist`);
   credit(work, accountId, -900);

@@ -11,7 +11,7 @@ export interface VariantOptions extends Pick<AppStackOptions, 'workDirectory' | 
   readonly plugins?: readonly Plugin[] | undefined;
 }
 
-/** Creates this repository's stack with different sources or a modified runtime. */
+/** Creates the test application's stack with different sources or a modified runtime. */
 export function createVariantStack({ entry, plugins = [], ...options }: VariantOptions): StackSource {
   const isChanged = plugins.length > 0;
   const runtime = join(options.workDirectory, 'runtime');

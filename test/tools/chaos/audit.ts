@@ -141,9 +141,7 @@ function auditMessages(
   ];
   for (const [id, bodies] of sent) {
     const event = emitted.get(id);
-    const currency = event?.source === 'stripe' ? 'eur' : undefined;
-    const due =
-      event === undefined ? 'nothing' : JSON.stringify({ account: event.account, amount: event.amount, currency });
+    const due = event === undefined ? 'nothing' : JSON.stringify({ account: event.account, amount: event.amount });
     for (const body of bodies) if (body !== due) violations.push(`message ${id}: ${body} was sent; expected ${due}`);
   }
 

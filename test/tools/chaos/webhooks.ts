@@ -1,14 +1,9 @@
 /**
- * The proof run's sources and consumer. They wrap the example's handlers, so that each fails as many attempts as the
+ * The proof run's sources and consumer. They wrap the test application's handlers, so that each fails as many attempts as the
  * event specifies, and one also calls an external API in a step. The consumer fails its first attempt, after requesting
  * its writes, if the message ID is marked.
  */
 
-import { countCommits } from '../../../lambda/handlers/count-commits.ts';
-import { countReceipt } from '../../../lambda/handlers/count-receipt.ts';
-import { credit } from '../../../lambda/handlers/credit.ts';
-import { creditInvoice } from '../../../lambda/handlers/credit-invoice.ts';
-import type { SlipCredited } from '../../../lambda/handlers/credit-slip.ts';
 import {
   defineSources,
   github,
@@ -17,6 +12,13 @@ import {
   standardWebhooks,
   stripe,
 } from '../../../lambda/oncehook.ts';
+import {
+  countCommits,
+  countReceipt,
+  credit,
+  creditInvoice,
+  type SlipCredited,
+} from '../../support/app/lambda/handlers.ts';
 import { hasFailingConsumer } from './failing-consumer.ts';
 
 /** The fields that the proof run adds to every body. */

@@ -15,8 +15,7 @@ const event = (id: string, amount: number, failures = 0): PlannedEvent => ({
   zombie: false,
 });
 const events = [event('evt_1', 5), event('evt_2', 7), event('evt_3', 11, ALWAYS)];
-const bodyOf = (amount: number): ReadonlySet<string> =>
-  new Set([JSON.stringify({ account: 'cus_1', amount, currency: 'eur' })]);
+const bodyOf = (amount: number): ReadonlySet<string> => new Set([JSON.stringify({ account: 'cus_1', amount })]);
 const account = { accountId: 'cus_1', balance: 12, entries: 2, receipts: 2 };
 const inbox = [
   { id: 'stripe#evt_1', status: 'processed' },

@@ -1,4 +1,5 @@
 /** The parts of a dry run that need no repair to run. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { createPlannedChanges } from '../../../../../cli/events/repair/planned-changes.ts';
 import type { Item } from '../../../../../lambda/core/encoding/attribute-value.ts';
 import { epochMs } from '../../../../../lambda/core/time.ts';
-import { root } from '../../../../support/docs/pages.ts';
+import { TEST_ENTRY } from '../../../../support/app/paths.ts';
 import { aBadRelease } from '../../../../support/history/a-bad-release.ts';
 import { withDryRuns } from '../../../../support/history/dry-runs.ts';
 
@@ -114,7 +115,7 @@ it.each([
   const folder = join(project, 'node_modules/oncehook-local');
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const dryRun = withDryRuns(await aBadRelease(), join(root, 'lambda/webhooks.ts'), []);
+  const dryRun = withDryRuns(await aBadRelease(), TEST_ENTRY, []);
 
   expect(await dryRun(REPAIR, { project })).toMatchObject({
     code: 1,
