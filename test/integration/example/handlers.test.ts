@@ -1,3 +1,4 @@
+/** The released behavior of the example that `test/app/` leaves out, so that an owner can delete the other sources. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { countCommits } from '../../../lambda/handlers/count-commits.ts';
 import { credit } from '../../../lambda/handlers/credit.ts';
@@ -5,7 +6,7 @@ import { creditInvoice, type InvoicePaid } from '../../../lambda/handlers/credit
 import { creditSlip } from '../../../lambda/handlers/credit-slip.ts';
 import { setPlan } from '../../../lambda/handlers/set-plan.ts';
 import { hours } from '../../../lambda/oncehook.ts';
-import { attempt } from '../../../lambda/testing.ts';
+import { attempt, attemptMessage } from '../../../lambda/testing.ts';
 import { consumer, sources } from '../../../lambda/webhooks.ts';
 import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 
@@ -28,49 +29,17 @@ const invoice = (changes: Partial<InvoicePaid['data']['object']>): InvoicePaid =
   data: { object: { id: 'in_1', customer: 'cus_1', currency: 'eur', amount_paid: 4900, ...changes } },
 });
 
-/** Sends each invoice in an event of its own, and runs the retries and the consumer. */
-async function pay(...invoices: readonly object[]) {
-  const receiver = await testReceiver({ sources, consumer, tables: { accounts: { partitionKey: 'accountId' } } });
-  onTestFinished(receiver.close);
-  const outcomes: unknown[] = [];
-  for (const [n, changes] of invoices.entries()) {
-    const event = { id: `evt_${n}`, type: 'invoice.paid', ...invoice(changes) };
-    outcomes.push((await receiver.send('stripe', event)).outcome);
-  }
-  await receiver.drain();
-  return { outcomes, accounts: receiver.items('accounts'), parked: receiver.parked };
-}
-
 describe('the example application', () => {
-  const paidOnce = { accountId: 'cus_1', currency: 'eur', balance: 4900, entries: 1, receipts: 1 };
-
-  it('credits two events for one invoice once', async () => {
-    expect(await pay({}, {})).toEqual({ outcomes: ['processed', 'duplicate'], accounts: [paidOnce], parked: [] });
-  });
-
   it.each(['stripe', 'github', 'bazaar'])('retries an event of %s for 20 hours', (source) => {
     const rules = [...(sources.get(source)?.rules.values() ?? [])];
 
     expect(new Set(rules.map(({ retryFor }) => retryFor))).toEqual(new Set([hours(20)]));
   });
 
-  it('credits two invoices of the same amount twice', async () => {
-    expect((await pay({}, { id: 'in_2' })).accounts).toMatchObject([{ balance: 9800, receipts: 2 }]);
-  });
+  it.each(['4900', undefined])('fails permanently for an invoice with the amount %j', async (amount) => {
+    const attempted = await attempt(creditInvoice, { body: invoice({ amount_paid: amount as never }) });
 
-  it('parks an invoice in a second currency', async () => {
-    expect(await pay({}, { id: 'in_2', currency: 'jpy' })).toMatchObject({
-      accounts: [paidOnce],
-      parked: [{ id: 'evt_1', error: { name: 'ConditionFailed' } }],
-    });
-  });
-
-  it.each(['id', 'customer', 'currency'])('parks an invoice without its %s at once', async (field) => {
-    expect(await pay({ [field]: undefined })).toMatchObject({ outcomes: ['parked'], accounts: [] });
-  });
-
-  it.each([-1, 0.5, '4900', undefined])('parks an invoice with the amount %j at once', async (amount) => {
-    expect(await pay({ amount_paid: amount })).toMatchObject({ outcomes: ['parked'], accounts: [] });
+    expect(attempted).toMatchObject({ outcome: 'permanent', writes: [], messages: [] });
   });
 
   it('makes the same changes for an invoice as the shared function credit', async () => {
@@ -79,10 +48,6 @@ describe('the example application', () => {
     });
 
     expect(await attempt(creditInvoice, { body: invoice({}) })).toMatchObject({ writes, messages });
-  });
-
-  it('neither credits nor requests a receipt for a free invoice', async () => {
-    expect(await pay({ amount_paid: 0 })).toEqual({ outcomes: ['processed'], accounts: [], parked: [] });
   });
 
   it('keeps every digit of a large amount', async () => {
@@ -159,6 +124,29 @@ describe('the example application', () => {
       order: { resource: 'acct-1', sequence: '7', tie: 'drop' },
       writes: [{ Update: { ExpressionAttributeValues: { ':plan': 'pro' } } }],
       messages: [],
+    });
+  });
+});
+
+describe('the example consumer', () => {
+  it('counts a receipt for the message that crediting an account emits', async () => {
+    const { messages } = await attempt(async (_event, work) => credit(work, 'acct-1', 5), { body: {} });
+    const [message] = messages;
+
+    const attempted = await attemptMessage(consumer, { payload: message?.payload as { readonly account: string } });
+
+    expect(attempted).toMatchObject({
+      outcome: 'committed',
+      writes: [
+        {
+          Update: {
+            TableName: 'accounts',
+            Key: { accountId: 'acct-1' },
+            UpdateExpression: 'ADD receipts :one',
+            ExpressionAttributeValues: { ':one': 1 },
+          },
+        },
+      ],
     });
   });
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { root, sectionOf } from '../support/docs/pages.ts';
-import { synthesizedApp } from '../support/stack/run-app.ts';
-import { RELEASED_STATEFUL, statefulOf } from '../support/stack/stateful-resources.ts';
-import { lambda } from '../support/stack/template.ts';
+import { root, sectionOf } from '../../support/docs/pages.ts';
+import { synthesizedApp } from '../../support/stack/run-app.ts';
+import { RELEASED_STATEFUL, statefulOf } from '../../support/stack/stateful-resources.ts';
+import { lambda } from '../../support/stack/template.ts';
 
 it("the README gives the number of the app's resources, and its dedup window", () => {
   const template = synthesizedApp(root, 'dev');

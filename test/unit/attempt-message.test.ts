@@ -1,31 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { credit } from '../../../lambda/handlers/credit.ts';
-import { onceConsumer, Permanent } from '../../../lambda/oncehook.ts';
-import { attempt, attemptMessage } from '../../../lambda/testing.ts';
-import { consumer } from '../../../lambda/webhooks.ts';
-
-describe('the example consumer', () => {
-  it('counts a receipt for the message that crediting an account emits', async () => {
-    const { messages } = await attempt(async (_event, work) => credit(work, 'acct-1', 5), { body: {} });
-    const [message] = messages;
-
-    const attempted = await attemptMessage(consumer, { payload: message?.payload as { readonly account: string } });
-
-    expect(attempted).toMatchObject({
-      outcome: 'committed',
-      writes: [
-        {
-          Update: {
-            TableName: 'accounts',
-            Key: { accountId: 'acct-1' },
-            UpdateExpression: 'ADD receipts :one',
-            ExpressionAttributeValues: { ':one': 1 },
-          },
-        },
-      ],
-    });
-  });
-});
+import { onceConsumer, Permanent } from '../../lambda/oncehook.ts';
+import { attemptMessage } from '../../lambda/testing.ts';
 
 describe('attemptMessage', () => {
   it('passes the ID, topic, group and payload to the consumer', async () => {
