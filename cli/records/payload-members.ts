@@ -1,5 +1,6 @@
 /** Walks a payload. The sender controls its shape, so no shape may exhaust the stack or the heap. */
 import { parseJson } from '../../lambda/core/encoding/json.ts';
+import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 
 /** Longer than any path that is shown. Without a limit, memory grows with the square of a payload's depth. */
@@ -60,4 +61,28 @@ function embeddedJson(text: string): unknown {
   } catch {
     return null;
   }
+}
+
+/**
+ * Returns a function that divides an event into parts, each with one member at `depth`, and searches them. It reuses
+ * the result for a member of the previous event, because thousands of Meta's events can share one list of contacts.
+ */
+export function byParts<Result>(
+  depth: number,
+  search: (part: unknown) => Result,
+): (event: unknown) => readonly Result[] {
+  let previous: { readonly event: unknown; readonly results: readonly Result[] } | undefined;
+  const ofMembers = new Map<string, (member: unknown) => readonly Result[]>();
+  function searchMember([name, member]: readonly [string, unknown]): readonly Result[] {
+    const ofMember = ofMembers.get(name) ?? byParts(depth - 1, (part) => search({ [name]: part }));
+    ofMembers.set(name, ofMember);
+    return ofMember(member);
+  }
+  return (event) => {
+    if (previous === undefined || previous.event !== event) {
+      const members = depth > 0 && isRecord(event) ? Object.entries(event) : [];
+      previous = { event, results: members.length === 0 ? [search(event)] : members.flatMap(searchMember) };
+    }
+    return previous.results;
+  };
 }
