@@ -1,0 +1,25 @@
+/** The README's commands in a fresh clone, with the oldest Node.js that it accepts. */
+import { globSync } from 'node:fs';
+import { beforeAll, expect, it } from 'vitest';
+import { textOf } from '../../support/docs/pages.ts';
+import { expectDedupHit, OLDEST, useMachine } from './readers-machine.ts';
+
+const machine = useMachine(OLDEST);
+let clone: string;
+
+beforeAll(async () => {
+  clone = await machine.clone();
+  // This variable makes npm omit development packages by default. The other setups install without it.
+  await machine.run('NODE_ENV=production npm ci', clone);
+});
+
+it('starts the emulator and deduplicates an event', () => expectDedupHit(machine, clone));
+
+it("synthesizes with a global cdk, which does not have the clone's Node.js on its PATH", async () => {
+  const { devDependencies: versions } = JSON.parse(textOf('package.json'));
+  await machine.run(`npm install --global aws-cdk@${versions['aws-cdk']}`);
+
+  await machine.run('cdk synth --quiet --no-notices', clone);
+
+  expect(globSync('cdk.out/*.template.json', { cwd: clone })).toHaveLength(1);
+});
