@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { TEST_APP } from '../app/paths.ts';
 
 const SOURCES = fileURLToPath(new URL('../three-sources.ts', import.meta.url));
 const PROGRAM = fileURLToPath(new URL('../../../bin/oncehook.cjs', import.meta.url));
@@ -21,6 +22,8 @@ export async function runCli(
   }: { readonly stdin?: string | Uint8Array; readonly env?: Readonly<Record<string, string>> } = {},
 ): Promise<CliRun> {
   const child = spawn(process.execPath, [PROGRAM, ...args], {
+    // The CLI reads a profile and a proxy from the nearest `cdk.json`, which must not be the owner's.
+    cwd: TEST_APP,
     env: {
       PATH: process.env['PATH'],
       ONCEHOOK_ENTRY: SOURCES,
