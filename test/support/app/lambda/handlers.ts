@@ -1,5 +1,5 @@
 /** The handlers of the library's tests and tools. Each adds to a counter, so that a lost or repeated event shows. */
-import { type Handler, type MessageHandler, tables, type Work } from 'oncehook';
+import { type Handler, type MessageHandler, Permanent, tables, type Work } from 'oncehook';
 
 declare module 'oncehook' {
   interface Tables {
@@ -7,8 +7,10 @@ declare module 'oncehook' {
   }
 }
 
-/** Adds `amount` to an account, and requests a receipt. */
-export function credit(work: Work, account: string, amount: number): void {
+/** Adds `amount` to an account, and requests a receipt. A fraction parks the event. */
+export function credit(work: Work, account: string, amount: number | bigint): void {
+  if (typeof amount !== 'bigint' && !Number.isSafeInteger(amount))
+    throw new Permanent('the amount is not a whole number of minor units');
   work.write({
     Update: {
       TableName: tables.accounts,
