@@ -14,9 +14,11 @@ import { payloadOf } from '../../records/stored-payload.ts';
 import type { Item } from './find-unfinished.ts';
 import { createHasMention } from './mentions.ts';
 
-/** One place that has the value. */
+/** One place that has the value, or may have it. */
 export interface Remnant extends Item {
   readonly place: 'payload' | 'inbox row' | 'dead letter';
+  /** The value was not found there, but a part was too deeply embedded to be searched. */
+  readonly isUnsearched?: boolean;
   /** Set for an outbound webhook: the ID of its dead letter. */
   readonly webhookId?: string | undefined;
   /** These stand in for an expired event when filters are applied. */
@@ -40,6 +42,14 @@ export function searchRemnants(
 ): RemnantSearch {
   const hasMention = createHasMention(values);
   const found: Remnant[] = [];
+  function search(content: unknown, candidate: Remnant): void {
+    let isUnsearched = false;
+    const isMentioned = hasMention(content, () => {
+      isUnsearched = true;
+    });
+    if (isMentioned) found.push(candidate);
+    else if (isUnsearched) found.push({ ...candidate, isUnsearched });
+  }
   // A message with a hashed ID names no event, so it can belong to any source.
   const isOfSource = ({ key }: Item): boolean => key === '' || matchesSource(key, { ...filter, withRepairs: true });
   return {
@@ -53,12 +63,11 @@ export function searchRemnants(
     },
     async onDeadLetter(deadLetter, item) {
       if (deadLetter.kind === 'unreadable' || !isOfSource(item)) return;
-      if (!hasMention(await contentOf(services, deadLetter))) return;
       const facts =
         deadLetter.kind === 'event'
           ? { at: deadLetter.envelope.receivedAt, types: deadLetter.types }
           : { at: deadLetter.createdAt, webhookId: deadLetter.target && deadLetter.identity };
-      found.push({ ...item, ...facts, place: 'dead letter' });
+      search(await contentOf(services, deadLetter), { ...item, ...facts, place: 'dead letter' });
     },
     async finish(reported = []) {
       for (const status of ['failed', 'parked'] as const) {
@@ -66,8 +75,8 @@ export function searchRemnants(
           const keys = page.filter((key) => isOfSource(itemOfRow(key)));
           for (const [key, { row, lastError }] of await readRows(services.inbox, keys)) {
             // An erasure keeps the error's name and time.
-            if (hasMention([{ ...lastError, name: '', at: '' }, row.steps]))
-              found.push({ ...itemOfRow(key), at: row.receivedAt, place: 'inbox row' });
+            const content = [{ ...lastError, name: '', at: '' }, row.steps];
+            search(content, { ...itemOfRow(key), at: row.receivedAt, place: 'inbox row' });
           }
         }
       }

@@ -34,15 +34,14 @@ export async function noteRemnants(
   for (const same of groupBy(remnants, (each) => each.webhookId ?? rowKeyOf(each)).values()) {
     const [remnant] = same;
     if (remnant === undefined) continue;
-    const places = [...new Set(same.map(({ place }) => place))];
-    const facts = { event: events.get(remnant.key), places, why: `--reason ${shellWord(reason)}` };
+    const facts = { event: events.get(remnant.key), places: placesOf(same), why: `--reason ${shellWord(reason)}` };
     const row = rows.get(rowKeyOf(remnant))?.row;
     const isOld = services.clock.now() - (row?.failedAt ?? 0) > QUEUE_RETENTION;
     const steps =
       remnant.messageId === undefined
         ? stepsOfEvent(remnant, facts)
         : stepsOfMessage(remnant, facts, row && stateOf(row), isOld);
-    const message = `The value remains in the ${new Intl.ListFormat('en-GB').format(places)} of ${shownName(remnant)}.`;
+    const message = describe(shownName(remnant), same);
     if (json) terminal.print(asJson('remaining', remnant, message));
     terminal.note(message);
     for (const step of steps) if (step !== false) terminal.note(printable(`  ${`${step[0]}:`.padEnd(9)}${step[1]}`));
@@ -53,6 +52,18 @@ export async function noteRemnants(
       'Discard one only if it must never apply. When it has finished, run its Erase commands, because this search may not ' +
       'find it again. Then repeat this command.',
   );
+}
+
+const placesOf = (remnants: readonly Remnant[]): Facts['places'] => [...new Set(remnants.map(({ place }) => place))];
+
+/** Describes the remnants of one event or message. */
+function describe(name: string, remnants: readonly Remnant[]): string {
+  const found = remnants.filter(({ isUnsearched }) => isUnsearched !== true);
+  const where = (some: readonly Remnant[]): string =>
+    `the ${new Intl.ListFormat('en-GB').format(placesOf(some))} of ${name}`;
+  return found.length > 0
+    ? `The value remains in ${where(found)}.`
+    : `Could not search ${where(remnants)}: its JSON is inside too many strings.`;
 }
 
 const rowKeyOf = ({ key, messageId }: Remnant): string => (messageId === undefined ? key : consumerKey(messageId));
