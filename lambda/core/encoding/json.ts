@@ -34,22 +34,26 @@ export function parseJson(text: string): unknown {
 }
 
 /**
- * A reviver recurses and overflows the stack at a few thousand levels; plain parsing does not. So this parses a second copy
- * with its numbers quoted, and walks both without recursion.
+ * A reviver recurses and overflows the stack at a few thousand levels; plain parsing does not. So this parses the text with
+ * each number replaced by its position in a list, and restores the numbers without recursion.
+ *
+ * @param text Must be valid JSON.
  */
 function parseDeeplyNested(text: string): unknown {
+  const numbers: unknown[] = [];
   let isInString = false;
-  const quoted = text.replace(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
-    if (token === '"') isInString = !isInString;
-    return isInString || token === '"' ? token : `"${token}"`;
+  const indexed = text.replace(/\\.|"|-?\d[\d.eE+-]*/g, (source) => {
+    if (source === '"') isInString = !isInString;
+    if (isInString || source === '"') return source;
+    return String(numbers.push(keepDigits('', Number(source), { source })) - 1);
   });
-  const root = { value: parseWith(text) };
-  const pending: [object, object][] = [[root, { value: parseWith(quoted) }]];
-  for (const [parent, sources] of pending) {
-    for (const [key, value] of Object.entries(parent)) {
-      const source = Reflect.get(sources, key);
-      if (typeof value === 'object' && value !== null) pending.push([value, source]);
-      else Reflect.set(parent, key, keepDigits(key, value, { source }));
+  const root = { value: parseWith(indexed) };
+  const pending: object[] = [root];
+  for (let parent = pending.pop(); parent !== undefined; parent = pending.pop()) {
+    for (const key of Array.isArray(parent) ? parent.keys() : Object.keys(parent)) {
+      const value = Reflect.get(parent, key);
+      if (typeof value === 'object' && value !== null) pending.push(value);
+      else if (typeof value === 'number') Reflect.set(parent, key, numbers[value]);
     }
   }
   return root.value;

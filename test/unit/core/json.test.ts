@@ -39,6 +39,24 @@ describe('the JSON codec', () => {
     );
   });
 
+  describe('beyond the depth that a reviver can reach', () => {
+    const DEPTH = 10_000;
+    const nested = (json: string): string => `${'['.repeat(DEPTH)}${json}${']'.repeat(DEPTH)}`;
+
+    it.each([
+      '[-0,0,1e999,-1.5E-3,9007199254740991,9007199254740993,"7"]',
+      '{"2":5,"1":9007199254740993,"a":6,"a":7,"__proto__":8}',
+    ])('parses %s as it does at the top', (json) => {
+      const parsed = parseJson(nested(json));
+
+      expect(Array.from({ length: DEPTH }).reduce((outer) => Object(outer)[0], parsed)).toEqual(parseJson(json));
+    });
+
+    it('throws a SyntaxError for a malformed number', () => {
+      expect(() => parseJson(nested('9007199254740993,01'))).toThrow(SyntaxError);
+    });
+  });
+
   it.each(['', '{', '01', 'undefined', '{"a":1,}'])('throws a SyntaxError for %j', (text) => {
     expect(() => parseJson(text)).toThrow(SyntaxError);
   });
