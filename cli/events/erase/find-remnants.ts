@@ -3,6 +3,7 @@ import { eventOfMessage, OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-
 import { isStored } from '../../../lambda/core/queue/envelope.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
 import { matchesType } from '../../../lambda/core/wildcard.ts';
+import { looksLikeJson } from '../../../lambda/providers/engine/form.ts';
 import { matchesSource } from '../../base/source-filter.ts';
 import type { DeadLetter } from '../../dlq/read-dead-letter.ts';
 import { readRows } from '../../records/emissions.ts';
@@ -104,7 +105,9 @@ async function contentOf({ deployment }: HistoryServices, deadLetter: DeadLetter
   const { envelope } = deadLetter;
   const bytes = isStored(envelope.body) ? await (await deployment.bodies()).get(envelope.body) : envelope.body.bytes;
   const payload = bytes && (await payloadOf({ ...envelope, body: { kind: 'inline', bytes } }));
-  return [new TextDecoder().decode(payload?.bytes), envelope.wait?.parked?.lastError];
+  const text = new TextDecoder().decode(payload?.bytes);
+  const jsonFields = looksLikeJson(text) ? [] : [...new URLSearchParams(text).values()].filter(looksLikeJson);
+  return [text, jsonFields, envelope.wait?.parked?.lastError];
 }
 
 /** A filter excludes only what is known to be outside it. An expired or erased event has lost its tags. */

@@ -63,7 +63,8 @@ function describe(name: string, remnants: readonly Remnant[]): string {
     `the ${new Intl.ListFormat('en-GB').format(placesOf(some))} of ${name}`;
   return found.length > 0
     ? `The value remains in ${where(found)}.`
-    : `Could not search ${where(remnants)}: its JSON is inside too many strings.`;
+    : `Could not search ${where(remnants)}: its JSON is inside too many strings. It may have only someone else's data. ` +
+        'If so, leave it as it is, and expect this message in every erasure by value.';
 }
 
 const rowKeyOf = ({ key, messageId }: Remnant): string => (messageId === undefined ? key : consumerKey(messageId));

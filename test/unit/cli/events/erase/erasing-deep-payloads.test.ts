@@ -1,7 +1,8 @@
 /** An erasure says where a value may remain in JSON that is inside too many strings to be searched. */
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
-import { type Handler, Permanent } from '../../../../../lambda/oncehook.ts';
+import { type Handler, hmac, Permanent } from '../../../../../lambda/oncehook.ts';
+import { SHOP } from '../../../../support/flows/a-receiver.ts';
 import { ANN, anUntaggedMailer, ERASE_ANN } from '../../../../support/history/a-buyer.ts';
 import { insideStrings } from '../../../../support/history/embedded-json.ts';
 import type { Shop } from './an-erasure.ts';
@@ -14,11 +15,22 @@ async function handleWith(m: Shop, paid: Handler): Promise<void> {
   await m.payAs('cus_7', 'e1').then(m.consume);
 }
 
+const expire = (m: Shop, key: string) =>
+  m.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id: { S: key } } }));
+
+async function parkForm(m: Shop, note: string): Promise<void> {
+  const on = { paid: () => Promise.reject(new Permanent('no plan')) };
+  m.release('forms', { provider: hmac({ ...SHOP, body: 'json-or-form' }), on, tags: () => [] });
+  await m.sendSigned('ledger', { body: new URLSearchParams({ id: 'form', type: 'paid', note }).toString() });
+  await expire(m, 'ledger#form');
+}
+
 const SCENES = {
   async 'dead letter of ledger e1'(m: Shop) {
     await m.deliver('e1', 'broken', { email: 'bob@example.com', note: DEEP }, 'ledger');
-    await m.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id: { S: 'ledger#e1' } } }));
+    await expire(m, 'ledger#e1');
   },
+  'dead letter of ledger form': (m: Shop) => parkForm(m, DEEP),
   'dead letter of ledger#e1#1': (m: Shop) =>
     handleWith(m, async (_, work) => void work.emit('receipt', { to: 'bob@example.com', note: DEEP })),
   'inbox row of ledger e1': (m: Shop) =>
@@ -37,6 +49,7 @@ describe.each(Object.entries(SCENES))('the %s', (place, arrange) => {
 
     expect([code, notes]).toEqual([2, expect.stringContaining(`Could not search the ${place}:`)]);
     expect(notes).not.toContain('The value remains');
+    expect(notes).toContain("It may have only someone else's data");
     expect((await m.run(`${ERASE_ANN} --source shop`)).code).toBe(0);
   });
 
@@ -46,6 +59,16 @@ describe.each(Object.entries(SCENES))('the %s', (place, arrange) => {
 
     expect((await m.run(ERASE_ANN.replace(ANN, '"carl@example.com"'))).code).toBe(2);
   });
+});
+
+it("finds a value in the JSON of a dead letter's form", async () => {
+  const m = await anUntaggedMailer();
+  await parkForm(m, insideStrings(ANN, 3));
+
+  const { code, notes } = await m.run(ERASE_ANN);
+
+  expect([code, notes]).toEqual([2, expect.stringContaining('The value remains in the dead letter of ledger form.')]);
+  expect((await m.run(ERASE_ANN.replace(ANN, 'bob@example.com'))).code).toBe(0);
 });
 
 it('names only the place that is known to have the value, if another place of the event was not searched', async () => {
