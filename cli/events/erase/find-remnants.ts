@@ -106,8 +106,16 @@ async function contentOf({ deployment }: HistoryServices, deadLetter: DeadLetter
   const bytes = isStored(envelope.body) ? await (await deployment.bodies()).get(envelope.body) : envelope.body.bytes;
   const payload = bytes && (await payloadOf({ ...envelope, body: { kind: 'inline', bytes } }));
   const text = new TextDecoder().decode(payload?.bytes);
-  const jsonFields = looksLikeJson(text) ? [] : [...new URLSearchParams(text).values()].filter(looksLikeJson);
-  return [text, jsonFields, envelope.wait?.parked?.lastError];
+  return [text, looksLikeJson(text) ? [] : jsonInForm(text), envelope.wait?.parked?.lastError];
+}
+
+/** The values of a form that look like JSON. */
+function jsonInForm(text: string): readonly string[] {
+  // URLSearchParams takes quadratic time on fields without a `=`.
+  const fields = text.split('&').filter((field) => field.includes('='));
+  // A field with a literal `@` was not encoded, so its `+` is part of an address.
+  const encoded = fields.map((field) => (field.includes('@') ? field.replaceAll('+', '%2B') : field));
+  return [...new URLSearchParams(encoded.join('&')).values()].filter(looksLikeJson);
 }
 
 /** A filter excludes only what is known to be outside it. An expired or erased event has lost its tags. */

@@ -49,8 +49,8 @@ export async function noteRemnants(
   terminal.note(
     "Incomplete. These were not changed, because an unapplied one may be someone else's payment. Read each one, and " +
       'redrive it or let it finish first, because erasing an event discards it and all its messages if they are unfinished. ' +
-      'Discard one only if it must never apply. When it has finished, run its Erase commands, because this search may not ' +
-      'find it again. Then repeat this command.',
+      'Discard one only if it must never apply. When it has finished, run its Erase commands if it has the value, because ' +
+      'this search may not find it again. Then repeat this command.',
   );
 }
 
@@ -63,8 +63,8 @@ function describe(name: string, remnants: readonly Remnant[]): string {
     `the ${new Intl.ListFormat('en-GB').format(placesOf(some))} of ${name}`;
   return found.length > 0
     ? `The value remains in ${where(found)}.`
-    : `Could not search ${where(remnants)}: its JSON is inside too many strings. It may have only someone else's data. ` +
-        'If so, leave it as it is, and expect this message in every erasure by value.';
+    : `Could not search ${where(remnants)}: its JSON is inside too many strings. ` +
+        "If you find only other people's data there, do not discard or erase it. This command reports it for as long as it is stored.";
 }
 
 const rowKeyOf = ({ key, messageId }: Remnant): string => (messageId === undefined ? key : consumerKey(messageId));

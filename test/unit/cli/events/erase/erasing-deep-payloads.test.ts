@@ -18,10 +18,11 @@ async function handleWith(m: Shop, paid: Handler): Promise<void> {
 const expire = (m: Shop, key: string) =>
   m.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id: { S: key } } }));
 
-async function parkForm(m: Shop, note: string): Promise<void> {
+/** @param fields Are sent as they are, without encoding. */
+async function parkForm(m: Shop, fields: string): Promise<void> {
   const on = { paid: () => Promise.reject(new Permanent('no plan')) };
   m.release('forms', { provider: hmac({ ...SHOP, body: 'json-or-form' }), on, tags: () => [] });
-  await m.sendSigned('ledger', { body: new URLSearchParams({ id: 'form', type: 'paid', note }).toString() });
+  await m.sendSigned('ledger', { body: `id=form&type=paid&${fields}` });
   await expire(m, 'ledger#form');
 }
 
@@ -30,7 +31,7 @@ const SCENES = {
     await m.deliver('e1', 'broken', { email: 'bob@example.com', note: DEEP }, 'ledger');
     await expire(m, 'ledger#e1');
   },
-  'dead letter of ledger form': (m: Shop) => parkForm(m, DEEP),
+  'dead letter of ledger form': (m: Shop) => parkForm(m, `note=${encodeURIComponent(DEEP)}`),
   'dead letter of ledger#e1#1': (m: Shop) =>
     handleWith(m, async (_, work) => void work.emit('receipt', { to: 'bob@example.com', note: DEEP })),
   'inbox row of ledger e1': (m: Shop) =>
@@ -49,7 +50,7 @@ describe.each(Object.entries(SCENES))('the %s', (place, arrange) => {
 
     expect([code, notes]).toEqual([2, expect.stringContaining(`Could not search the ${place}:`)]);
     expect(notes).not.toContain('The value remains');
-    expect(notes).toContain("It may have only someone else's data");
+    expect(notes).toMatch(/do not discard or erase it.*run its Erase commands if it has the value/s);
     expect((await m.run(`${ERASE_ANN} --source shop`)).code).toBe(0);
   });
 
@@ -63,12 +64,33 @@ describe.each(Object.entries(SCENES))('the %s', (place, arrange) => {
 
 it("finds a value in the JSON of a dead letter's form", async () => {
   const m = await anUntaggedMailer();
-  await parkForm(m, insideStrings(ANN, 3));
+  await parkForm(m, `note=${encodeURIComponent(insideStrings(ANN, 3))}`);
 
   const { code, notes } = await m.run(ERASE_ANN);
 
   expect([code, notes]).toEqual([2, expect.stringContaining('The value remains in the dead letter of ledger form.')]);
   expect((await m.run(ERASE_ANN.replace(ANN, 'bob@example.com'))).code).toBe(0);
+});
+
+it('does not read the plus sign of a longer address in an unencoded field as a space', async () => {
+  const m = await anUntaggedMailer();
+  await parkForm(m, `note={"to":"jo+${ANN}"}`);
+
+  expect((await m.run(ERASE_ANN)).code).toBe(0);
+});
+
+it('searches a dead letter with half a million ampersands in little CPU time', async () => {
+  const m = await anUntaggedMailer();
+  await parkForm(m, `note=${encodeURIComponent(insideStrings(ANN, 3))}&${'a&'.repeat(500_000)}`);
+  m.deployment.bodies = async () => ({
+    get: async ({ key }) => [...m.stored].find(([name]) => name.endsWith(key))?.[1],
+  });
+  const before = process.cpuUsage();
+
+  const { notes } = await m.run(ERASE_ANN);
+
+  expect(notes).toContain('The value remains in the dead letter');
+  expect(process.cpuUsage(before).user).toBeLessThan(2_000_000);
 });
 
 it('names only the place that is known to have the value, if another place of the event was not searched', async () => {
