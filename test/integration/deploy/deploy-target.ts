@@ -9,6 +9,7 @@ import { startGuardian } from '../../../packages/local/base/guardian.ts';
 import { freePort } from '../../support/free-port.ts';
 import { tuning } from '../../support/packages/users-environment.ts';
 import { selfSigned } from '../../support/self-signed.ts';
+import { withoutAwsAccount } from '../../support/without-aws-account.ts';
 
 /** The emulator that stacks are deployed to. */
 export interface DeployTarget {
@@ -55,7 +56,7 @@ export async function startEmulator(): Promise<DeployTarget> {
     AWS_ACCESS_KEY_ID: 'test',
     AWS_SECRET_ACCESS_KEY: 'test',
     AWS_REGION: REGION,
-    AWS_EC2_METADATA_DISABLED: 'true',
+    ...withoutAwsAccount,
     CDK_DISABLE_CLI_TELEMETRY: 'true',
     CDK_DISABLE_VERSION_CHECK: 'true',
     npm_config_update_notifier: 'false',

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { withoutAwsAccount } from '../without-aws-account.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -28,5 +29,5 @@ export const usersEnvironment = {
     .filter((place) => !place.startsWith(root))
     .join(':'),
   HOME: process.env['HOME'],
-  AWS_EC2_METADATA_DISABLED: 'true',
+  ...withoutAwsAccount,
 };
