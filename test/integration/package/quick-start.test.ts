@@ -2,6 +2,7 @@
 import { globSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
 import { textOf } from '../../support/docs/pages.ts';
+import { shell } from '../../support/packages/shell.ts';
 import { expectDedupHit, OLDEST, useMachine } from './readers-machine.ts';
 
 const machine = useMachine(OLDEST);
@@ -22,4 +23,13 @@ it("synthesizes with a global cdk, which does not have the clone's Node.js on it
   await machine.run('cdk synth --quiet --no-notices', clone);
 
   expect(globSync('cdk.out/*.template.json', { cwd: clone })).toHaveLength(1);
+});
+
+it("starts and deduplicates with npm's settings ignore-scripts and omit=optional", async () => {
+  const env = { ...machine.env, npm_config_ignore_scripts: 'true', npm_config_omit: 'optional' };
+  const run = (command: string) => shell(command, clone, env);
+
+  await run('npm ci');
+
+  await expectDedupHit({ ...machine, env, run }, clone);
 });
