@@ -159,6 +159,8 @@ describe('npm start', () => {
     const children = await childrenWithFrozen(runner);
 
     pressCtrlC(runner);
+    // Stands for the copy that npm sends where `sh` is Bash. The kernel could merge a second SIGINT with the first.
+    runner.child.kill('SIGTERM');
     const status = await endOf(runner);
 
     expect(runner.printed()).toContain(`${state.apiUrl}/webhooks/stripe`);
