@@ -1,8 +1,9 @@
 /** The README's commands in a fresh clone, with the oldest Node.js that it accepts. */
 import { globSync } from 'node:fs';
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { textOf } from '../../support/docs/pages.ts';
 import { shell } from '../../support/packages/shell.ts';
+import { startCommand } from '../../support/packages/start-command.ts';
 import { expectDedupHit, OLDEST, useMachine } from './readers-machine.ts';
 
 const machine = useMachine(OLDEST);
@@ -32,4 +33,16 @@ it("starts and deduplicates with npm's settings ignore-scripts and omit=optional
   await run('npm ci');
 
   await expectDedupHit({ ...machine, env, run }, clone);
+});
+
+it('still starts after the package is renamed, and send then gives the remedy', async () => {
+  const { env, run } = machine;
+  await run('npm pkg set name=shop-hooks', clone);
+  onTestFinished(async () => void (await run('npm pkg set name=oncehook', clone)));
+
+  await using _running = await startCommand('npm start -- --port 0', 'Oncehook is ready', { cwd: clone, env });
+
+  for (const command of ['node bin/oncehook.cjs send stripe invoice.paid']) {
+    await expect(run(command, clone)).rejects.toThrow(/run npm pkg set name=oncehook\n$/);
+  }
 });
