@@ -27,3 +27,7 @@ it.each([{}, { stage: 'test' }])('the context %j gets new tables with the same k
 
   expect(names.map(({ Ref }) => created[Ref]?.['Properties'].KeySchema[0].AttributeName)).toEqual(['customerId', 'id']);
 });
+
+it.each(['prod', 'dev', 'Live', ''])('refuses the stage "%s" instead of giving it an empty table', async (stage) => {
+  await expect(synthesize({ stage })).rejects.toThrow(`test or live, not ${stage}.`);
+});
