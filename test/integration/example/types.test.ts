@@ -8,3 +8,14 @@ it('these tests type-check against the example', () => {
 
   expect(spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
 });
+
+it("the owner's files compile by the rules of a new project", () => {
+  const rulesOf = (project: string) => {
+    const args = ['node_modules/typescript/bin/tsc', '--showConfig', '-p', project];
+    const { compilerOptions } = JSON.parse(spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' }).stdout);
+    return new Set(Object.keys(compilerOptions).filter((name) => compilerOptions[name] === true));
+  };
+
+  expect(rulesOf('lambda')).toContain('strict');
+  expect(rulesOf('lambda')).toEqual(rulesOf('examples/basic'));
+});
