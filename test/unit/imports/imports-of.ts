@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { type ESTree, parseSync, Visitor } from 'vite';
-import { expect } from 'vitest';
 import { COMPUTED } from './allowed.ts';
 
 function specifierOf(source: ESTree.Expression): string {
@@ -18,7 +17,7 @@ export function importsOf(file: string, code: string) {
     found.push({ target, isTypeOnly: kind === 'type' });
   };
   const { program, errors } = parseSync(file, code);
-  expect(errors, file).toEqual([]);
+  if (errors[0] !== undefined) throw new SyntaxError(`${file}: ${errors[0].message}`);
   new Visitor({
     ImportDeclaration: ({ source, importKind }) => check(source, importKind),
     ExportNamedDeclaration: ({ source, exportKind }) => check(source, exportKind),
