@@ -35,14 +35,14 @@ it("starts and deduplicates with npm's settings ignore-scripts and omit=optional
   await expectDedupHit({ ...machine, env, run }, clone);
 });
 
-it('still starts after the package is renamed, and send then gives the remedy', async () => {
+it('still starts after the package is renamed, and send and npm test then give the remedy', async () => {
   const { env, run } = machine;
   await run('npm pkg set name=shop-hooks', clone);
   onTestFinished(async () => void (await run('npm pkg set name=oncehook', clone)));
 
   await using _running = await startCommand('npm start -- --port 0', 'Oncehook is ready', { cwd: clone, env });
 
-  for (const command of ['node bin/oncehook.cjs send stripe invoice.paid']) {
+  for (const command of ['node bin/oncehook.cjs send stripe invoice.paid', 'npm test']) {
     await expect(run(command, clone)).rejects.toThrow(/run npm pkg set name=oncehook\n$/);
   }
 });
