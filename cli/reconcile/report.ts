@@ -41,9 +41,9 @@ export function reconciledAsText(
 
 export function unappliedAsLine(event: Unapplied): string {
   const { eventId, type, sentAt, outcome } = event;
-  return printable(
-    `${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${abridged(type)}): ${whyOf(event)}`,
-  );
+  // The reason can quote an error, whose line breaks would print as `?`.
+  const why = whyOf(event).replaceAll(/[\r\n]\s*/g, ' ');
+  return printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${abridged(type)}): ${why}`);
 }
 
 /** The status of the last delivery of an event that the inbox lacks, if the provider reports that it failed. */

@@ -31,6 +31,15 @@ describe('reconcile', () => {
     ]);
   });
 
+  it('prints a line break in an error as a space, and keeps it with --json', async () => {
+    scene.remember({});
+    const event = anEvent({ source: 'stripe', eventId: 'evt_1' });
+    await scene.protocol.process(event, () => Promise.reject(new Error('550 no\r\n  mailbox')));
+
+    expect((await scene.reconcile()).printed[2]).toContain('Error: 550 no mailbox');
+    expect((await scene.reconcile(['--json'])).printed[0]).toContain('550 no\\r\\n  mailbox');
+  });
+
   it('explains why the receiver rejected an event', async () => {
     scene.remember({ body: { livemode: true } });
 
