@@ -45,6 +45,8 @@ const failureOf = (status: number): number | undefined => (status >= 300 ? statu
 export const api: ProviderApi = {
   title: 'GitHub',
   url: { live: 'https://api.github.com', test: 'https://api.github.com' },
+  // GitHub's support for this version ends on 10 March 2028.
+  // https://docs.github.com/en/rest/about-the-rest-api/api-versions
   headers: { accept: 'application/vnd.github+json', 'x-github-api-version': '2022-11-28' },
   permissions: 'Read on Webhooks; for --resend, Write on Webhooks',
   signerOf(key) {
