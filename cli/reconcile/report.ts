@@ -3,6 +3,7 @@ import type { Period } from '../../lambda/extensions/reconcile/apis/provider-api
 import { RECONCILE_STATUSES } from '../../lambda/extensions/reconcile/event-status.ts';
 import type { Reconciled, Unapplied } from '../../lambda/extensions/reconcile/reconcile.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
+import { joinLines } from '../records/shown-text.ts';
 
 /** The scope of a report. */
 export interface Subject {
@@ -41,8 +42,7 @@ export function reconciledAsText(
 
 export function unappliedAsLine(event: Unapplied): string {
   const { eventId, type, sentAt, outcome } = event;
-  // The reason can quote an error, whose line breaks would print as `?`.
-  const why = whyOf(event).replaceAll(/[\r\n]\s*/g, ' ');
+  const why = joinLines(whyOf(event));
   return printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${abridged(type)}): ${why}`);
 }
 
