@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { knownSource } from '../base/known-source.ts';
 import { printable } from '../base/printable.ts';
+import { joinLines } from '../records/shown-text.ts';
 import { type Context, EXIT, type ExitCode } from '../toolkit/context.ts';
 import { applicationSources, deployedSources } from '../toolkit/deployed-sources.ts';
 import { openAndAnnounce, resolveTarget, type TargetOptions, withTargetOptions } from '../toolkit/options.ts';
@@ -87,4 +88,5 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
   return counts.fail === 0 ? EXIT.done : EXIT.refused;
 }
 
-const asText = ({ check, verdict, detail }: Finding): string => printable(`${verdict.padEnd(4)}  ${check}: ${detail}`);
+const asText = ({ check, verdict, detail }: Finding): string =>
+  printable(`${verdict.padEnd(4)}  ${check}: ${joinLines(detail)}`);

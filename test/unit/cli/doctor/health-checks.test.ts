@@ -13,13 +13,14 @@ it('doctor fails for one recent database error, and warns once it is old', async
   for (const id of ['e1', 'e2']) await h.deliver(id, 'failing');
   expect(await findingOf(h, 'database')).toBeUndefined();
   const [row] = await h.stage.items('inbox');
-  const lastError = { ...Object(row?.['lastError']), name: 'DatabaseUnavailable', message: 'The server requires TLS' };
+  const lastError = { ...Object(row?.['lastError']), name: 'DatabaseUnavailable', message: 'The server\nrequires TLS' };
   await h.stage.put('inbox', { ...row, lastError });
 
   expect(await findingOf(h, 'database')).toMatchObject({
     verdict: 'fail',
-    detail: expect.stringMatching(/^at least 1 event waiting.*requires TLS/),
+    detail: expect.stringMatching(/^at least 1 event waiting.*\nrequires TLS/),
   });
+  expect((await h.run('doctor --no-probes')).printed.join()).toContain('The server requires TLS');
   h.clock.advance(16 * 60_000);
   expect(await findingOf(h, 'database')).toMatchObject({ verdict: 'warn' });
 });
