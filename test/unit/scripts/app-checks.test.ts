@@ -1,0 +1,36 @@
+/** Runs the commands with which `npm test` checks an owner's code, in a folder that has only that code. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { root, textOf } from '../../support/docs/pages.ts';
+
+const { scripts } = JSON.parse(textOf('package.json'));
+
+function runWith(command: string, files: Record<string, string>) {
+  const cwd = mkdtempSync(join(tmpdir(), 'oncehook-app-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  for (const [file, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files })) {
+    mkdirSync(dirname(join(cwd, file)), { recursive: true });
+    writeFileSync(join(cwd, file), text);
+  }
+  const env = { PATH: `${root}/node_modules/.bin:${process.env['PATH']}` };
+  const { status, stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8' });
+  return { passed: status === 0, output: stdout + stderr };
+}
+
+it.each([
+  ["accepts a new project's code", 'const env: Record<string, string> = {}; env.NAME.trim();', true, /^$/],
+  ['warns of code that only 0.16.0 compiled', 'let line = [""][0]; line = undefined;', true, /TS2322.*\nWarning/],
+  ['reports a mistake once', 'const amount: number = "1";', false, /^.*TS2322.*\n$/],
+])('the type check %s', (_case, code, passed, output) => {
+  const tsconfig = { extends: join(root, 'lambda/tsconfig.json'), compilerOptions: { types: [] }, include: ['.'] };
+
+  const result = runWith(scripts['typecheck:app'], {
+    'lambda/tsconfig.json': JSON.stringify(tsconfig),
+    'lambda/a.ts': code,
+  });
+
+  expect(result).toEqual({ passed, output: expect.stringMatching(output) });
+});
