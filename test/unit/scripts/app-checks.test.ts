@@ -34,3 +34,20 @@ it.each([
 
   expect(result).toEqual({ passed, output: expect.stringMatching(output) });
 });
+
+it.each(['lambda/handlers/a.ts', 'src/a.ts', 'test/app/a.test.ts'])(
+  'rejects a missing await in %s, but not its style',
+  (file) => {
+    const [lint = ''] = /biome lint[^&]+/.exec(scripts.test) ?? [];
+    const settings = ['biome.json', '.gitignore', 'scripts/no-object-cast.grit'].map((name) => [name, textOf(name)]);
+    const check = (call: string) =>
+      runWith(lint, {
+        ...Object.fromEntries(settings),
+        'lambda/webhooks.ts': '',
+        [file]: `async function save(a: any) {}\n${call}`,
+      });
+
+    expect(check('await save("a")')).toMatchObject({ passed: true });
+    expect(check('save("a")')).toEqual({ passed: false, output: expect.stringContaining('noFloatingPromises') });
+  },
+);
