@@ -58,8 +58,8 @@ it("accepts the owner's folders, src/, a nested project and paths that are not i
     'test/app/a.test.ts': "import { mock } from 'node:test';\nimport { it } from 'vitest';",
     'test/integration/example/a.test.ts': "import '../../../lambda/webhooks.ts';",
     'test/unit/a.test.ts': "// import '../../lambda/webhooks.ts';",
-    'mine/package.json': '{}',
-    'mine/test/a.test.ts': '',
+    'apps/mine/package.json': '{}',
+    'apps/mine/test/a.test.ts': '',
   };
 
   expect(checkCloneWith(files)).toEqual({ status: 0, lines: [] });

@@ -16,7 +16,7 @@ import { filesNeedingRows, scriptFiles } from './library-files.ts';
 const USE_VITEST = "Tests in test/app/ end in .test.ts and use Vitest, so import from 'vitest' instead of 'node:test'.";
 
 const ADVICE = [
-  'In a clone, move handlers and their modules to lambda/handlers/, CDK code and scripts to src/, and tests to test/app/. Then correct the relative imports.',
+  'In a clone, move handlers and their modules to lambda/handlers/, CDK code and scripts to src/, and tests to test/app/. Then correct the relative imports. If your code replaces part of the example, also update test/app/webhooks.test.ts.',
   USE_VITEST,
   'For a project without these limits, run npm run init -- ../my-webhooks. If you are extending Oncehook itself, add a row to test/unit/imports/allowed.ts instead.',
 ];
@@ -27,7 +27,7 @@ const RECEIPT_TOPIC = /interface Topics \{\s+'receipt\.requested'/;
 function describeRowless(file: string): string {
   const problem = `${file} is among the library's files, but has no row in its import table.`;
   return RECEIPT_TOPIC.test(readFileSync(file, 'utf8'))
-    ? `${problem} To fit the example's receipts, its Topics also needs amount: number | bigint; currency?: string.`
+    ? `${problem} To fit the example's receipts, also change two fields of its Topics, to amount: number | bigint; currency?: string.`
     : problem;
 }
 
@@ -61,7 +61,10 @@ function refuseNodeTests(): void {
 
 function warnOfSkippedTests(): void {
   // A project inside the clone runs its own tests.
-  const ignored = ['**/{dist,cdk.out}', ...globSync('*/package.json').map(dirname)];
+  const ignored = [
+    '**/{dist,cdk.out}',
+    ...globSync('{*,*/*}/package.json', { exclude: ['node_modules'] }).map(dirname),
+  ];
   for (const file of testsWithoutProject('.', '**/*.{test,spec}.?(c|m)[jt]s?(x)', ignored)) {
     console.warn(`Warning: npm test does not run ${file}. Your tests go in test/app/, end in .test.ts and use Vitest.`);
   }
