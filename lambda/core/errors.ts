@@ -44,3 +44,17 @@ export const isOncehookError = (error: unknown): error is OncehookError =>
 
 /** Whether DynamoDB throttled one of Oncehook's own requests. */
 export const isStoreThrottled = (error: unknown): boolean => isOncehookError(error) && error.code === 'STORE_THROTTLED';
+
+/** @see https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html */
+const DENIAL =
+  /not authorized to perform: ([\w-]+:\w+(?: on resource: \S+)?(?: (?:because|with)(?: [\w-]+(?::\w+)?)+)?)/;
+
+/**
+ * The action, resource and kind of policy in IAM's denial. The rest is left out: the role's ARN would fill a shortened
+ * message, the policy's ARN identifies an organization, and another error could quote an item.
+ */
+export const denialIn = (error: unknown): string | undefined =>
+  DENIAL.exec(String(isOncehookError(error) ? error.cause : error))?.[1];
+
+/** Appends {@link denialIn} to the text, if the error is a denial. */
+export const withDenial = (text: string, error: unknown): string => [text, denialIn(error) ?? []].flat().join(': ');

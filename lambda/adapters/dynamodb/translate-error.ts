@@ -4,7 +4,7 @@
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Programming.Errors.html
  */
-import { isOncehookError, OncehookError } from '../../core/errors.ts';
+import { isOncehookError, OncehookError, withDenial } from '../../core/errors.ts';
 
 export const nameOf = (error: unknown): string =>
   typeof error === 'object' && error !== null && 'name' in error ? String(error.name) : '';
@@ -30,7 +30,7 @@ const MISCONFIGURED = [
 export const isThrottled = (error: unknown): boolean => THROTTLED.includes(nameOf(error));
 export const isMisconfigured = (error: unknown): boolean => MISCONFIGURED.includes(nameOf(error));
 
-/** @param doing The operation, for the error message. The SDK's own message appears only in `cause`. */
+/** @param doing The operation, for the error message. Except for a denial, the SDK's message is only in `cause`. */
 export function translateError(error: unknown, doing: string): OncehookError {
   if (isOncehookError(error)) return error;
   if (isTransactionConflict(error)) {
@@ -42,7 +42,8 @@ export function translateError(error: unknown, doing: string): OncehookError {
   if (isThrottled(error))
     return new OncehookError('STORE_THROTTLED', `${doing}: throttled`, { retryable: true, cause: error });
   if (isMisconfigured(error)) {
-    return new OncehookError('STORE_MISCONFIGURED', `${doing}: ${nameOf(error)}`, { retryable: false, cause: error });
+    const message = withDenial(`${doing}: ${nameOf(error)}`, error);
+    return new OncehookError('STORE_MISCONFIGURED', message, { retryable: false, cause: error });
   }
   // Any other error, including an expired request signature, is treated as a transient infrastructure failure.
   return new OncehookError('STORE_UNAVAILABLE', `${doing}: ${nameOf(error) || 'no response'}`, {

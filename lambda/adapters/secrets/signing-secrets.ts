@@ -1,6 +1,6 @@
 /** Reads and caches the signing secrets of all sources, which are stored in one Secrets Manager secret. */
 import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { isOncehookError } from '../../core/errors.ts';
+import { isOncehookError, withDenial } from '../../core/errors.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type EpochMs, seconds } from '../../core/time.ts';
 import { createTokenBucket } from '../token-bucket.ts';
@@ -73,7 +73,7 @@ export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>,
 }
 
 const reasonOf = (error: unknown): string =>
-  isOncehookError(error) ? error.code : error instanceof Error ? error.name : 'no response';
+  isOncehookError(error) ? error.code : error instanceof Error ? withDenial(error.name, error) : 'no response';
 
 /** `{ "<source>": ["current", "previous"] }`; anything else fails closed. */
 export function decodeSecrets(text: string | undefined): (source: string) => SecretResult {

@@ -28,8 +28,9 @@ export async function secret(key: string): Promise<string> {
   Error.captureStackTrace(call, secret);
   const value = read(id).catch((error: unknown) => {
     if (!isError(error)) throw error;
-    // The SDK's error is changed instead of wrapped, because callers may check its name or class.
-    Reflect.set(error, 'message', `cannot read the secret "${key}": ${error.message}`);
+    // The SDK's error is changed instead of wrapped, because callers may check its name or class. A denial loses the
+    // role's ARN, which would fill the shortened message.
+    Reflect.set(error, 'message', `cannot read the secret "${key}": ${error.message.replace(/^User: \S+ is /, '')}`);
     throw withStackOf(call, error);
   });
   known.set(key, { until: Date.now() + FRESH_MS, value });

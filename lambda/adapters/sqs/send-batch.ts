@@ -5,6 +5,7 @@ import {
   type SQSClient,
 } from '@aws-sdk/client-sqs';
 import { MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES } from '../../contract.ts';
+import { withDenial } from '../../core/errors.ts';
 
 /** A batch entry without its `Id`, which `sendBatch` assigns. */
 export type BatchMessage = Omit<SendMessageBatchRequestEntry, 'Id'>;
@@ -12,7 +13,7 @@ export type BatchMessage = Omit<SendMessageBatchRequestEntry, 'Id'>;
 /** The result of sending one message. */
 export type SendResult =
   | { readonly kind: 'sent' }
-  /** A retry may succeed. `reason` is an error code. */
+  /** A retry may succeed. `reason` starts with an error code. */
   | { readonly kind: 'not-sent'; readonly reason: string }
   /** The message is invalid, so a retry cannot succeed. */
   | { readonly kind: 'refused'; readonly reason: string };
@@ -48,7 +49,7 @@ export async function sendBatch(
     const name = error instanceof Error ? error.name : 'unknown';
     // The error applies to the whole request, so it identifies the invalid message only if the batch has just one.
     const kind = INVALID_MESSAGE_CODES.includes(name) && messages.length === 1 ? 'refused' : 'not-sent';
-    return messages.map((): SendResult => ({ kind, reason: name }));
+    return messages.map((): SendResult => ({ kind, reason: withDenial(name, error) }));
   }
 }
 

@@ -1,6 +1,6 @@
 /** Finds the discards that a claim would not find, such as those of a batch's entries, which have their own records. */
 import type { InboxStore } from '../../adapters/dynamodb/inbox-store.ts';
-import { OncehookError } from '../../core/errors.ts';
+import { OncehookError, withDenial } from '../../core/errors.ts';
 import type { InboundEvent } from '../../core/event.ts';
 import { inboxKey } from '../../core/inbox/inbox-key.ts';
 import { summarise } from '../../core/outcome.ts';
@@ -31,7 +31,7 @@ export async function omitDiscarded(
       discarded.push(...(await Promise.all(group.map((entry) => isDiscarded(deps, entry)))));
     }
   } catch (cause) {
-    const message = `cannot check the batch for discarded entries: ${summarise(cause).name}`;
+    const message = `cannot check the batch for discarded entries: ${withDenial(summarise(cause).name, cause)}`;
     throw new OncehookError('STORE_UNAVAILABLE', message, { retryable: true, cause });
   }
   return entries.filter((_, n) => discarded[n] === false);

@@ -5,6 +5,7 @@ import { SecretsManagerServiceException } from '@aws-sdk/client-secrets-manager'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { secret } from '../../../lambda/adapters/secrets/user-secret.ts';
 import { describeFailure } from '../../../lambda/core/failure.ts';
+import { denialOf, deniedMessage } from '../../support/denial.ts';
 
 /** The state of the fake Secrets Manager: the value of each secret ID, and (below) the IDs that were requested. */
 const values = new Map<string, string>();
@@ -17,7 +18,8 @@ beforeAll(async () => {
     asked.push(SecretId);
     const value = values.get(SecretId);
     response.writeHead(value === undefined ? 400 : 200, { 'content-type': 'application/x-amz-json-1.1' });
-    response.end(JSON.stringify(value === undefined ? { __type: 'AccessDeniedException' } : { SecretString: value }));
+    const denial = { __type: 'AccessDeniedException', Message: deniedMessage('secretsmanager:GetSecretValue') };
+    response.end(JSON.stringify(value === undefined ? denial : { SecretString: value }));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
 });
@@ -65,7 +67,7 @@ it("secret() adds the key and the caller's line to the SDK's error", async () =>
   expect(error).toBeInstanceOf(SecretsManagerServiceException);
   expect(describeFailure(error, (stack) => stack)).toMatchObject({
     name: 'AccessDeniedException',
-    message: expect.stringMatching(/^cannot read the secret "unset": \w/),
+    message: `cannot read the secret "unset": not authorized to perform: ${denialOf('secretsmanager:GetSecretValue')}`,
     location: expect.stringContaining('user-secret.test.ts:'),
   });
 });

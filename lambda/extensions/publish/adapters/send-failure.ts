@@ -1,3 +1,4 @@
+import { denialIn } from '../../../core/errors.ts';
 import { summarise } from '../../../core/failure.ts';
 import type { PublishResult } from '../../../core/publication.ts';
 import { fieldsOf } from '../../../core/unknown-value.ts';
@@ -12,7 +13,7 @@ type Failure = Exclude<PublishResult, { kind: 'accepted' }>;
  */
 export function failureOf(error: unknown, permanent: readonly string[]): Failure {
   const { name, message } = summarise(error);
-  const reason = `${name}: ${message}`;
+  const reason = `${name}: ${denialIn(error) ?? message}`;
   if (permanent.includes(name)) return { kind: 'refused', reason };
   const { $fault } = fieldsOf(error);
   return { kind: $fault === undefined ? 'unanswered' : 'failed', reason };

@@ -1,6 +1,7 @@
 import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { nameOf } from '../../../adapters/dynamodb/translate-error.ts';
 import { decodeSecrets } from '../../../adapters/secrets/signing-secrets.ts';
+import { withDenial } from '../../../core/errors.ts';
 import { UserError } from '../../../core/user-error.ts';
 import { apiKeyNameOf } from '../api-key-name.ts';
 
@@ -26,6 +27,6 @@ async function readValue(client: Pick<SecretsManagerClient, 'send'>, secretId: s
     return (await client.send(new GetSecretValueCommand({ SecretId: secretId }))).SecretString;
   } catch (error) {
     if (nameOf(error) === 'ResourceNotFoundException') return undefined;
-    throw new UserError(`its API key could not be read: ${nameOf(error)}`);
+    throw new UserError(`its API key could not be read: ${withDenial(nameOf(error), error)}`);
   }
 }

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Publication } from '../../../../lambda/core/publication.ts';
 import { createBuses } from '../../../../lambda/extensions/publish/adapters/buses.ts';
 import { createTargets } from '../../../../lambda/extensions/publish/adapters/targets.ts';
+import { denialOf, deniedMessage } from '../../../support/denial.ts';
 import { createManualClock } from '../../../support/manual-clock.ts';
 import { startRoute } from '../../../support/route-server.ts';
 
@@ -185,6 +186,13 @@ describe('a bus', () => {
     replies['PutEvents'] = reply;
 
     expect(await send('bus')).toMatchObject({ kind });
+  });
+
+  it.each(['DescribeEventBus', 'PutEvents'])('that denies %s gives the resource and kind of policy', async (name) => {
+    const { send, replies } = await someTargets();
+    replies[name] = [400, { __type: 'AccessDeniedException', message: deniedMessage(`events:${name}`) }];
+
+    expect(Object(await send('bus')).reason).toContain(`AccessDeniedException: ${denialOf(`events:${name}`)}`);
   });
 
   it('takes an entry of 1 MiB and a type of 128 characters, and no more', async () => {
