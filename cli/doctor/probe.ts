@@ -14,6 +14,7 @@ import { DOCTOR_HEADER } from '../../lambda/contract.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
+import { milliseconds } from '../../lambda/core/time.ts';
 import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
@@ -21,9 +22,10 @@ import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { isWanted } from '../../lambda/receive/rule-for.ts';
 import { PROBE_TYPE } from '../base/probe-type.ts';
+import { suggest } from '../base/suggest.ts';
 import { predictEvents } from '../send/predict-events.ts';
 import { type PreparedDelivery, prepareDelivery } from '../send/prepare-delivery.ts';
-import type { DeliveryResponse } from '../send/response.ts';
+import { type DeliveryResponse, isBroken, parseResponse } from '../send/response.ts';
 import { samplesOf } from '../send/samples-of.ts';
 import { send } from '../send/send.ts';
 import { requireSignable, type SignableSource } from '../send/signable-source.ts';
@@ -45,7 +47,8 @@ export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Prom
   const response = await post({ url: `${webhooksUrl}/${NO_SOURCE}`, headers, body: Buffer.from('{}') });
   if (response.kind === 'unreachable') throw new UserError(response.reason);
   const check = 'probe of an unknown source';
-  return [response.status === 404 ? ok(check, '404') : fail(check, `got ${response.status}, expected 404`)];
+  const advice = adviceFor(parseResponse(1, response, milliseconds(0)));
+  return [response.status === 404 ? ok(check, '404') : fail(check, `got ${response.status}, expected 404${advice}`)];
 }
 
 /** Sends an invalid and a valid signature. @throws UserError when there is no response. */
@@ -148,10 +151,17 @@ async function sendOnce(
 
 type ExpectedResponse = readonly [status: number, outcome: string];
 
-function judge(check: string, { status, outcome }: DeliveryResponse, expected: readonly ExpectedResponse[]): Finding {
+const adviceFor = (response: DeliveryResponse): string =>
+  isBroken(response) ? `. To find the cause, run: ${suggest('doctor --deep')}` : '';
+
+function judge(check: string, response: DeliveryResponse, expected: readonly ExpectedResponse[]): Finding {
+  const { status, outcome } = response;
   if (expected.some(([code, word]) => status === code && outcome === word)) return ok(check, `${status} ${outcome}`);
   const got = outcome === undefined ? `${status} (not from Oncehook)` : `${status} ${outcome}`;
-  return fail(check, `got ${got}, expected ${expected.map((each) => each.join(' ')).join(' or ')}`);
+  return fail(
+    check,
+    `got ${got}, expected ${expected.map((each) => each.join(' ')).join(' or ')}${adviceFor(response)}`,
+  );
 }
 
 /**

@@ -19,6 +19,10 @@ export interface DeliveryResponse {
   readonly retryAfter: DurationMs | undefined;
 }
 
+/** Whether the response can mean a broken function or a missing permission, unlike a normal 503 such as `in-progress`. */
+export const isBroken = ({ status, outcome }: DeliveryResponse): boolean =>
+  status >= 500 && [undefined, 'store-unavailable', 'no-secret'].includes(outcome);
+
 /** Parses an untrusted response into fields that are safe to print. */
 export function parseResponse(
   n: number,
