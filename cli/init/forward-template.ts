@@ -35,7 +35,7 @@ export function forwardTemplate(text: string): Template {
       "In AWS Secrets Manager, store your sandbox endpoint's signing secret as the plaintext secret webhooks/test/app.",
       'With AWS credentials and a Region configured, run: npx cdk bootstrap && npx cdk deploy',
       'Give Oncehook the same secret: npx oncehook secret set stripe --stack Webhooks',
-      "Run npx oncehook doctor --deep --stack Webhooks. In a new account, raise Lambda's concurrency quota of 10.",
+      "Run npx oncehook doctor --deep --stack Webhooks. In a new account, raise Lambda's concurrency quota of 5 or 10.",
       "In Stripe, change that endpoint's URL to the OncehookWebhookUrlStripe output. Do not add a second endpoint.",
     ],
   };

@@ -32,7 +32,7 @@ export async function* selfTest(deps: Deps, target: DeploymentTarget): AsyncIter
 
   // The regular checks have already printed these findings. Here they only decide whether to send events.
   const found = [...(await runCheck('mappings', async () => checkMappings(await deployment.inspection())))];
-  // One at a time, because a new account has a concurrency quota of 10.
+  // One at a time, because a new account can have a concurrency quota of 5 or 10.
   for (const role of Object.keys(access.functions)) {
     if (interruption.aborted) break;
     const findings = await runCheck(`${role} function`, (check) => checkFunction(check, access, role));

@@ -27,7 +27,7 @@ export interface Provider {
   duplicates(): number;
 }
 
-/** Half of the smallest Lambda quota. */
+/** A new account's Lambda quota can be 5 or 10. A throttled delivery is retried. */
 export const MAX_REQUESTS = 5;
 
 /** Longer than API Gateway's timeout of 30 seconds. */

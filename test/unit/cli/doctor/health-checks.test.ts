@@ -104,6 +104,8 @@ describe("doctor's advice for a low concurrency quota", () => {
   );
 
   it.each([
+    ['a consumer', 5, { events: 50, outbox: 50 }, 106],
+    ['no consumer', 5, { events: 50 }, 56],
     ['a consumer', 9, { events: 50, outbox: 50 }, 106],
     ['deliverTo', 64, { events: 50, outbox: 10, deliveries: 50 }, 116],
   ])('names a sufficient quota if no limits fit a stack with %s into %i', async (_with, quota, limits, needed) => {
