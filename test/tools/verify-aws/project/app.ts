@@ -36,9 +36,9 @@ const receiver = new Oncehook(stack, 'Default', {
   history: true,
   dedupWindowDays: 14,
   removalPolicy,
-  // The lowest limits that Lambda allows, because the account's quota is shared and can be 10.
+  // The lowest limit that Lambda allows, because the account's quota is shared and can be 5 or 10. The consumer gets
+  // only a few messages, so it keeps its default, which shows whether Lambda accepts a limit above the quota.
   workConcurrency: 2,
-  consumeConcurrency: 2,
   // A message that Lambda throttles returns after six of these timeouts.
   workTimeoutSeconds: 15,
   // Transactions on the hot item can conflict. Their events must be retried soon, and must not be parked.
