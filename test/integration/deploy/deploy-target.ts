@@ -26,8 +26,10 @@ const START_TIMEOUT_MS = 60_000;
 /**
  * Starts MiniStack, a third-party AWS emulator. It enforces IAM policies, so it must use TLS: Oncehook's queues and
  * CDK's bucket deny unencrypted requests.
+ *
+ * @param faults A file that lists faults to plant, as `faults.py` describes.
  */
-export async function startEmulator(): Promise<DeployTarget> {
+export async function startEmulator(faults?: string): Promise<DeployTarget> {
   const guardian = startGuardian();
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-deploy-'));
   guardian.removeAtEnd(folder);
@@ -69,7 +71,7 @@ export async function startEmulator(): Promise<DeployTarget> {
     [
       '-m',
       'hypercorn',
-      'emulator:app',
+      faults === undefined ? 'emulator:app' : 'faults:app',
       '--bind',
       `127.0.0.1:${port}`,
       // As in MiniStack's own command. Hypercorn's default closes connections that the functions are about to reuse.
@@ -90,6 +92,7 @@ export async function startEmulator(): Promise<DeployTarget> {
         MINISTACK_REGION: REGION,
         MINISTACK_ACCOUNT_ID: '111122223333',
         AUTH: 'true',
+        FAULTS: faults,
         USE_SSL: '1',
         MINISTACK_SSL_CERT: certificateFile,
         MINISTACK_SSL_KEY: keyFile,

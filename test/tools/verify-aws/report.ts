@@ -1,6 +1,8 @@
-import { homedir, tmpdir } from 'node:os';
+import { shorten } from '../../../lambda/core/encoding/cut-text.ts';
 import type { EndpointKind } from './account.ts';
 import type { CheckResult } from './checklist.ts';
+import type { FoundError } from './find-errors.ts';
+import { omitPayloads, redact } from './redact.ts';
 
 export interface RunSummary {
   readonly version: string;
@@ -8,24 +10,7 @@ export interface RunSummary {
   readonly region: string;
   readonly startedAt: Date;
   readonly results: readonly CheckResult[];
-}
-
-/** Errors from AWS and the CDK quote what they failed on. The longer forms come first, as they contain the others. */
-const PRIVATE: readonly (readonly [RegExp, string])[] = [
-  [/\b[a-z][a-z0-9]*:\/\/[^\s"'`]+/g, '[URL]'],
-  [/\barn:[^\s"'`]+/g, '[ARN]'],
-  [/[\w.+-]+@[\w-]+(\.[\w-]+)+/g, '[email]'],
-  [/[\w.-]+\.(amazonaws\.[a-z.]+|api\.aws|localhost)\b/g, '[host]'],
-  [/(?<=\bE(NOTFOUND|AI_AGAIN|TIMEDOUT|CONN[A-Z]+|[A-Z]+UNREACH) )\S+/g, '[host]'],
-  [/\bwhsec_\S+|\b(AKIA|ASIA|AIDA|AROA)[A-Z0-9]{12,}|[\w+/=]{100,}/g, '[secret]'],
-  [/(?<!\d)\d{12}(?!\d)/g, '[account]'],
-];
-
-/** Removes what identifies the account or the user, or gives access to either. */
-export function redact(text: string): string {
-  const folders = [tmpdir(), homedir()].filter((folder) => folder.length > 1);
-  const withoutNames = PRIVATE.reduce((rest, [pattern, label]) => rest.replace(pattern, label), text);
-  return folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, '[folder]/'), withoutNames);
+  readonly errors: readonly FoundError[];
 }
 
 export function countVerdicts(results: readonly CheckResult[]): string {
@@ -33,11 +18,26 @@ export function countVerdicts(results: readonly CheckResult[]): string {
   return `${count('pass')} passed, ${count('fail')} failed, ${count('not checked')} not checked`;
 }
 
-const asCell = (text: string): string =>
-  redact(text).replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', '<br>');
+const asCell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', '<br>');
+
+/** The CDK never sees a payload. Its JSON is CloudFormation's description of a failure. */
+const publicPartOf = (detail: string): string => redact(detail.startsWith('cdk ') ? detail : omitPayloads(detail));
+
+const MAX_ERROR_CHARACTERS = 500;
+
+const renderErrors = (errors: readonly FoundError[]): readonly string[] => [
+  '## Errors',
+  '',
+  'The checks provoke errors for the event types `kill`, `timeout`, `hang` and `park`, and for wrong signatures.',
+  '',
+  '| Where | Times | Error |',
+  '| --- | --- | --- |',
+  ...errors.map(({ place, times, text }) => `| ${place} | ${times} | ${asCell(shorten(text, MAX_ERROR_CHARACTERS))} |`),
+  '',
+];
 
 /** The report, in Markdown that can be pasted into a public issue. */
-export const renderReport = ({ version, endpoint, region, startedAt, results }: RunSummary): string =>
+export const renderReport = ({ version, endpoint, region, startedAt, results, errors }: RunSummary): string =>
   [
     `# Oncehook ${version} on ${endpoint === 'AWS' ? endpoint : `${endpoint}, not on AWS`}`,
     '',
@@ -46,7 +46,9 @@ export const renderReport = ({ version, endpoint, region, startedAt, results }: 
     '| Check | Result | Seconds | Detail |',
     '| --- | --- | --- | --- |',
     ...results.map(
-      ({ name, verdict, seconds = '', detail }) => `| ${name} | ${verdict} | ${seconds} | ${asCell(detail)} |`,
+      ({ name, verdict, seconds = '', detail }) =>
+        `| ${name} | ${verdict} | ${seconds} | ${asCell(publicPartOf(detail))} |`,
     ),
     '',
+    ...(errors.length > 0 ? renderErrors(errors) : []),
   ].join('\n');

@@ -3,6 +3,7 @@ import { accessSync, constants, readFileSync, statSync, writeFileSync } from 'no
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CloudFormationClient } from '@aws-sdk/client-cloudformation';
+import { CloudWatchLogsClient } from '@aws-sdk/client-cloudwatch-logs';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { Session } from '../../../cli/aws/deployment-target.ts';
 import type { Terminal } from '../../../cli/base/ports.ts';
@@ -12,6 +13,7 @@ import { openAccount } from './account.ts';
 import { createCdkProject } from './cdk-project.ts';
 import { type CheckResult, createChecklist, describeError } from './checklist.ts';
 import { deleteStack, LEFT_BY_AWS } from './delete-stack.ts';
+import { type FoundError, findErrors } from './find-errors.ts';
 import { deleteCommand, describePlan } from './plan.ts';
 import { createProvider } from './provider.ts';
 import { countVerdicts, renderReport } from './report.ts';
@@ -31,6 +33,12 @@ const STACK_POLL_MS = 2000;
 
 /** A request that the CDK sent just before it was stopped can still create the stack. */
 const LAST_REQUEST_MS = 5000;
+
+/** How long the errors are read if the user has already interrupted the run. */
+const INTERRUPTED_ERRORS_MS = 10_000;
+
+/** CloudWatch Logs can throttle the reading of every log at once. */
+const LOG_REQUEST_ATTEMPTS = 8;
 
 /** Deploys, checks, deletes and reports. @returns Whether nothing failed. */
 export async function verify(
@@ -66,10 +74,24 @@ export async function verify(
     limitsOf(account.endpoint),
   );
   let cleanup: CheckResult = { name: 'cleanup', verdict: 'not checked', detail: 'The stack was kept.' };
+  let errors: readonly FoundError[] = [];
   try {
     terminal.print('Deploying. This takes a few minutes, and a check can then wait 20 minutes for CloudWatch.');
     const provider = createProvider(waits, signal);
     await runChecks({ stack, session, project, waits, provider }, checklist, account.endpoint);
+    // A failing check is silent for ten minutes, so the user may have interrupted one.
+    if (signal.aborted || checklist.results().some(({ verdict }) => verdict === 'fail')) {
+      terminal.print("Reading the stack's errors for the report.");
+      errors = await findErrors({
+        cloudFormation: new CloudFormationClient(session.clientConfig()),
+        logs: new CloudWatchLogsClient({ ...session.clientConfig(), maxAttempts: LOG_REQUEST_ATTEMPTS }),
+        stack,
+        since: startedAt,
+        limitMs: signal.aborted ? INTERRUPTED_ERRORS_MS : waits.errorsMs,
+        // Only a Ctrl-C that comes during the reading ends it.
+        signal: signal.aborted ? new AbortController().signal : signal,
+      });
+    }
   } finally {
     if (!options.keep) {
       if (signal.aborted) await delay(LAST_REQUEST_MS);
@@ -89,7 +111,8 @@ export async function verify(
   const results = [...checklist.results(), cleanup];
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const { endpoint } = account;
-  writeFileSync(options.report, renderReport({ version, endpoint, region: session.region, startedAt, results }));
+  const { region } = session;
+  writeFileSync(options.report, renderReport({ version, endpoint, region, startedAt, results, errors }));
   terminal.print(`${countVerdicts(results)}, on ${endpoint}. The report is in ${options.report}.`);
   if (endpoint === 'AWS') terminal.print('Please read it, and share it in an issue, whatever its result.');
   return results.every(({ verdict }) => verdict !== 'fail');

@@ -19,14 +19,19 @@ export interface Limits {
   readonly metricMs: number;
   /** For the pollers of a disabled mapping to stop, and then to see that a queued event stays unapplied. */
   readonly holdMs: number;
+  /** For reading the errors of a failed run. */
+  readonly errorsMs: number;
 }
 
 const MINUTE_MS = 60_000;
 
+/** The tests that plant a fault shorten this wait, because it can only run out. */
+const miniStackEffectMs = (): number => Number(process.env['ONCEHOOK_TEST_EFFECT_MS'] ?? 2 * MINUTE_MS);
+
 export const limitsOf = (endpoint: EndpointKind): Limits =>
   endpoint === 'MiniStack'
-    ? { pollMs: 500, effectMs: 2 * MINUTE_MS, metricMs: 0, holdMs: 3000 }
-    : { pollMs: 5000, effectMs: 10 * MINUTE_MS, metricMs: 20 * MINUTE_MS, holdMs: 2 * MINUTE_MS };
+    ? { pollMs: 500, effectMs: miniStackEffectMs(), metricMs: 0, holdMs: 3000, errorsMs: 10_000 }
+    : { pollMs: 5000, effectMs: 10 * MINUTE_MS, metricMs: 20 * MINUTE_MS, holdMs: 2 * MINUTE_MS, errorsMs: MINUTE_MS };
 
 export interface Clock {
   now(): number;

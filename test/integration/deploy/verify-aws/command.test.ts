@@ -68,7 +68,7 @@ describe('in a bootstrapped account', () => {
     );
     expect(checksThat('pass')).toHaveLength(22);
     expect(readFileSync(report, 'utf8')).toMatch(/^# Oncehook \S+ on MiniStack, not on AWS\n/);
-    expect(readFileSync(report, 'utf8')).not.toMatch(/111122223333|arn:|whsec_|:\/\//);
+    expect(readFileSync(report, 'utf8')).not.toMatch(/111122223333|arn:|whsec_|:\/\/|## Errors/);
     expect(await inventory(place.environment)).toEqual(before);
   });
 

@@ -9,10 +9,18 @@ const reportOf = (detail: string): string =>
     region: 'eu-central-1',
     startedAt: new Date(0),
     results: [{ name: 'deployment', verdict: 'fail', detail, seconds: 3 }],
+    errors: [],
   });
 
 it.each([
   ['User: arn:aws:sts::111122223333:assumed-role/Admin/ann is denied', 'User: [ARN] is denied'],
+  ['on arn:aws:dynamodb:eu-central-1:111122223333:table/OncehookVerify-0a1b-Inbox1-X7Y8', 'on [ARN of Inbox1]'],
+  ['1111-2222-3333 in o-a1b2c3d4e5, ou-a1b2-c3d4e5f6 or p-a1b2c3d4', '[account] in [ID], [ID] or [ID]'],
+  ['from 192.0.2.7, 2001:db8::7 or vpce-0a1b2c3d', 'from [host], [host] or [ID]'],
+  [`Bearer abc sk_live_1 ${'aB3/'.repeat(10)}`, 'Bearer [secret] [secret] [secret]'],
+  ['got {"a":{"b":"cus_7"}} twice', 'got [payload] twice'],
+  ['got "{\\"a\\":{\\"b\\":1},\\"c\\":\\"cus', 'got "[payload]'],
+  ["got {\n  customer: 'cus_7'\n}", 'got [payload]'],
   ['bucket cdk-hnb659fds-assets-111122223333-eu-central-1', 'bucket cdk-hnb659fds-assets-[account]-eu-central-1'],
   ['POST https://a1b2.execute-api.eu-central-1.amazonaws.com/webhooks failed', 'POST [URL] failed'],
   ['ENOTFOUND a1b2.execute-api.eu-central-1.amazonaws.com', 'ENOTFOUND [host]'],
@@ -23,4 +31,13 @@ it.each([
   ['a | b\n<c>', 'a \\| b<br>&lt;c>'],
 ])('reports the error %j as %j', (detail, cell) => {
   expect(reportOf(detail)).toContain(`\n| deployment | fail | 3 | ${cell} |\n`);
+});
+
+it.each([
+  'AWS::DynamoDB::GlobalTable failed at 10:50:00 in index.mjs:1:7',
+  `/Resources/${'Role/Properties/Policies/0'.repeat(4)}`,
+  'ReceiveFunctionServiceRoleDefault0A1B2C3D'.slice(1),
+  'cdk deploy failed: { "dataPath": "/widgets/0" }',
+])('reports the error %j unchanged', (detail) => {
+  expect(reportOf(detail)).toContain(`\n| deployment | fail | 3 | ${detail} |\n`);
 });

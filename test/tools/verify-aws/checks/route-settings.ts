@@ -48,9 +48,11 @@ async function list<Item>({ session, output }: Api, collection: 'routes' | 'stag
   const signed = await (await config.signer()).sign(request, { signingService: 'apigateway' });
   const { response } = await config.requestHandler.handle(signed);
   const body = await text(response.body);
+  // The report would omit the whole JSON, as it could be a payload.
+  const reason = /"message": ?"(.*?)"[,}]/i.exec(body)?.[1] ?? body;
   ensure(
     response.statusCode === 200,
-    `API Gateway responded with ${response.statusCode} for the ${collection}. ${body}`,
+    `API Gateway responded with ${response.statusCode} for the ${collection}. ${reason}`,
   );
   return JSON.parse(body).items;
 }

@@ -1,0 +1,45 @@
+/** Removes what a public report must not contain. Errors from AWS, the CDK and the functions quote what they failed on. */
+import { homedir, tmpdir } from 'node:os';
+
+/** The longer forms come first, as they contain the others. */
+const PRIVATE: readonly (readonly [RegExp, string])[] = [
+  // IAM can end a denial with a link and an ID that differ for each request.
+  [/ Go to https:\S*( for complete details.{0,100}authorization id: \w+)?/gi, ''],
+  [/\b[a-z][a-z0-9]*:\/\/[^\s"'`]+/g, '[URL]'],
+  // The name of one of the stack's own resources shows which role was denied, and on what.
+  [/\barn:[^\s"'`]*?OncehookVerify-[\da-f]+-(\w+)[^\s"'`]*/gi, '[ARN of $1]'],
+  [/\barn:[^\s"'`]+/g, '[ARN]'],
+  [/[\w.+-]+@[\w-]+(\.[\w-]+)+/g, '[email]'],
+  [/[\w.-]+\.(amazonaws\.[a-z.]+|api\.aws|localhost)\b/g, '[host]'],
+  [/(?<=\bE(NOTFOUND|AI_AGAIN|TIMEDOUT|CONN[A-Z]+|[A-Z]+UNREACH) )\S+/g, '[host]'],
+  [/\b\d{1,3}(\.\d{1,3}){3}\b/g, '[host]'],
+  [/(?<![\w:])(?=[\da-f:]*::|(\w+:){7})[\da-f:]{3,}(?![\w:])/gi, '[host]'],
+  [/\b(whsec|[rs]k_live|[rs]k_test)_\S+|(?<=\bBearer )\S+|\b(AKIA|ASIA|AIDA|AROA)[A-Z0-9]{12,}/g, '[secret]'],
+  // A session token, or a secret access key. Neither is a path in the template, or ends with the hash of a logical ID.
+  [/(?<![\w+/=])(?!\/Resources\/)([\w+/=]{100,}|[A-Za-z\d+/]{40}(?<![\dA-F]{8}))(?![\w+/=])/g, '[secret]'],
+  [/(?<!\d)(\d{12}|\d{4}-\d{4}-\d{4})(?!\d)/g, '[account]'],
+  // An organization, one of its units or policies, or a network.
+  [/(?<![\w-])(o|ou-\w+|p|vpce?)-[a-z\d]{8,}\b/g, '[ID]'],
+];
+
+/** Removes what identifies the account or the user, or gives access to either. */
+export function redact(text: string): string {
+  const folders = [tmpdir(), homedir()].filter((folder) => folder.length > 1);
+  const withoutNames = PRIVATE.reduce((rest, [pattern, label]) => rest.replace(pattern, label), text);
+  return folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, '[folder]/'), withoutNames);
+}
+
+/** The start of an object, in JSON, in JSON inside a string, or as Node.js prints it. */
+const OBJECT_START = /\{\s*\\*["']?[\w-]+\\*["']?\s*:/;
+
+/**
+ * Replaces everything from the first object's start to the last one's end. If the braces do not match, the object may
+ * have been cut, so the rest of the text is replaced.
+ */
+export function omitPayloads(text: string): string {
+  const start = text.search(OBJECT_START);
+  if (start === -1) return text;
+  const rest = text.slice(start);
+  const isClosed = rest.split('{').length === rest.split('}').length;
+  return `${text.slice(0, start)}[payload]${isClosed ? rest.slice(rest.lastIndexOf('}') + 1) : ''}`;
+}
