@@ -60,7 +60,9 @@ export async function runChecks(deps: ReceiverDeps, { run }: Checklist, endpoint
   async function operate(): Promise<void> {
     await run('doctor --deep', () => checkDoctor(receiver));
     const oldUrl = receiver.url('inline');
-    await run('second deployment', () => checkSecondDeployment(receiver));
+    // The pause and the redrive would each wait ten minutes for a broken worker. Only the consumer's check cannot pass
+    // without the worker, because a provider's retry can apply an inline event.
+    await run('second deployment', () => checkSecondDeployment(receiver), ['consumer']);
     await run('pause across a deployment', () => checkPause(receiver), ['second deployment']);
     await run('changed path', () => checkChangedPath(receiver, oldUrl), ['second deployment']);
     await run('route settings', () => checkRouteSettings(receiver), ['changed path']);
@@ -83,7 +85,7 @@ export async function runChecks(deps: ReceiverDeps, { run }: Checklist, endpoint
   ]);
 
   // The event stays parked until here, because its alarm would not fire for an empty queue.
-  await run('redrive', () => checkRedrive(receiver, parked), ['parking']);
+  await run('redrive', () => checkRedrive(receiver, parked), ['parking', 'consumer']);
   // It runs alone, because it times its requests.
   await run('transaction conflicts', () => measureConflicts(busyItemOf(receiver), endpoint));
   await run('final balances', () => checkFinalBalances(receiver));

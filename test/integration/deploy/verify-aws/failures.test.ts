@@ -51,10 +51,12 @@ it("gives the receive function's error at import", async () => {
   expect(await reportOf(verifyWith('import Receive'))).toMatch(importErrorIn('Receive'));
 });
 
-it("gives the worker's error at import", async () => {
+it("gives the worker's error at import, and skips the later checks that would wait for it", async () => {
   const text = await reportOf(verifyWith('import Work'));
 
   expect(text).toMatch(importErrorIn('RetriesWork'));
+  for (const check of ['second deployment', 'redrive'])
+    expect(text).toContain(`| ${check} | not checked |  | It needs the check "consumer" to pass. |`);
 });
 
 it('names the property that validation rejects', async () => {
