@@ -70,6 +70,10 @@ function describeUnreadable(code: unknown, root: string): string {
     : `cannot be read (${code}). Check its permissions.`;
 }
 
+/** Whether `path` is a copied file, or a folder that contains one. */
+export const isCopied = ({ files = [] }: Pick<BundleJob, 'files'>, path: string): boolean =>
+  files.some((file) => `${file.path}/`.startsWith(`${path}/`));
+
 /** Writes the files beside a bundle. @throws UserError if the bundle has one of their paths, as from the `file` loader. */
 export function writeCopiedFiles(files: readonly CopiedFile[], folder: string): void {
   for (const { path, bytes, mode } of files) {

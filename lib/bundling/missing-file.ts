@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
 import { addToList, quote } from './advise-setting.ts';
+import { isCopied } from './copy-files.ts';
 import type { BundleJob } from './job.ts';
 import { packageAt } from './packages.ts';
 import { pathWithin, projectRoot } from './project-root.ts';
@@ -28,12 +29,11 @@ export function adviseProjectFile(job: BundleJob, thrown: Thrown): readonly stri
   if (!isFromCwd && nearSources.some((file) => packageAt(file) !== undefined)) return undefined;
   if (/^\.env\b(?!\.(example|sample|defaults|schema))/.test(basename(sought)))
     return ['Load this file only if it exists. Pass settings in the environment prop, and read keys with secret().'];
-  const isCopied = (path: string) => job.files?.some((file) => `${file.path}/`.startsWith(`${path}/`));
   const found = [resolve(root, sought), ...nearSources].filter(existsSync).map((file) => pathWithin(root, file));
   const [path, other] = new Set(found.filter((each) => each && packageAt(each) === undefined));
   if (path === undefined) {
     const [top] = pathWithin(folder, opened)?.split('/') ?? [];
-    const isOwn = top && (isCopied(top) || library === undefined || job.bundling.nodeModules?.includes(library));
+    const isOwn = top && (isCopied(job, top) || library === undefined || job.bundling.nodeModules?.includes(library));
     const absent = `${sought} is not among your own files in ${root}. Correct the path, or copy the file into a folder such as assets, and open it there.`;
     if (isFromCwd) return [absent, WRITES];
     return isOwn
@@ -42,7 +42,7 @@ export function adviseProjectFile(job: BundleJob, thrown: Thrown): readonly stri
   }
   const isListed = job.bundling.copyFiles?.some((each) => resolve(root, each) === resolve(root, path));
   const usePath = `Open it by its path from the project's root, as in path.resolve(${quote(path)}). A path that is relative to a source file changes in a bundle.`;
-  if (isCopied(path)) return [usePath];
+  if (isCopied(job, path)) return [usePath];
   if (isListed)
     return [`${path} is not deployed, because it is empty. Put a file in it whose name has no leading dot.`];
   return [
