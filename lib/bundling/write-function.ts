@@ -24,7 +24,8 @@ export function writeFunction(
   // A user's banner may begin with a hashbang, which is valid only at the start of the file.
   const code = outputs.get(`${name}.mjs`)?.text.replace(/^#!/, '//');
   const map = outputs.get(`${name}.mjs.map`);
-  write('index.mjs', `${pinRelease(release)}${code}${map === undefined ? '' : '//# sourceMappingURL=index.mjs.map\n'}`);
+  const mapLink = map === undefined ? '' : '//# sourceMappingURL=index.mjs.map\n';
+  write('index.mjs', `${pinRelease(release)}${code}${listExecutables(job)}${mapLink}`);
   if (map !== undefined) write('index.mjs.map', relocate(job, map.text));
 
   for (const { path } of metafile.outputs[`${name}.mjs`]?.imports ?? []) {
@@ -58,6 +59,10 @@ export function makeReadable(folder: string): void {
  */
 const pinRelease = (release: string | undefined): string =>
   release === undefined ? '' : `globalThis.process.env.${RELEASE_VARIABLE}&&=${JSON.stringify(release)};`;
+
+/** The CDK's asset hash ignores modes, so these comments change it after `chmod +x`, even if `release` is set. */
+const listExecutables = ({ files = [] }: BundleJob): string =>
+  files.map(({ path, mode }) => (mode & 0o100 ? `// Executable: ${encodeURI(path)}\n` : '')).join('');
 
 /**
  * Rewrites a source map so that Oncehook's runtime files appear under `node_modules`, wherever they are installed. For

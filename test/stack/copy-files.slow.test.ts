@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, renameSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import { FileSystem } from 'aws-cdk-lib/core';
 import { describe, expect, it } from 'vitest';
 import { bundleFunctions } from '../../lib/bundling/bundle.ts';
 import { bundlingProblems } from '../../lib/bundling/check-options.ts';
@@ -14,6 +15,7 @@ function aProject(files: Files, code = '') {
   const job = { entry: join(root, 'lambda/webhooks.ts'), runtime: 'dist/runtime', outdir: join(root, 'infra/cdk.out') };
   return {
     root,
+    job,
     build: (copyFiles?: string[], others = {}) =>
       bundleFunctions({ ...job, bundling: { ...(copyFiles && { copyFiles }), ...others } }),
     list: (...copyFiles: string[]) =>
@@ -102,6 +104,24 @@ it("the release depends on the files' paths and bytes, but not on how they are l
   expect(new Set([...releases, codeHash]).size).toBe(4);
   expect(readdirSync(join(bundles, 'work/emails'))).toEqual(['a', 'c']);
 });
+
+it.each([undefined, 'v1', null])(
+  "with the release %s, only a file's executable bit changes the code's hash and the asset's",
+  (release) => {
+    const { root, job } = aProject({ 'tools/run': '' });
+    const hashesWith = (mode: number) => {
+      chmodSync(join(root, 'tools/run'), mode);
+      const { codeHash, bundles } = bundleFunctions({ ...job, release, bundling: { copyFiles: ['tools'] } });
+      return { codeHash, asset: FileSystem.fingerprint(join(bundles, 'work')) };
+    };
+
+    const [plain, executable] = [hashesWith(0o644), hashesWith(0o755)];
+
+    expect(executable.codeHash).not.toBe(plain.codeHash);
+    expect(executable.asset).not.toBe(plain.asset);
+    if (release === undefined) expect([hashesWith(0o600), hashesWith(0o700)]).toEqual([plain, executable]);
+  },
+);
 
 describe('a refusal', () => {
   const BUNDLE = 'infra/cdk.out/receive/index.mjs';
