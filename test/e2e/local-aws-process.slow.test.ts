@@ -257,6 +257,17 @@ describe('npm start', () => {
     expect(existsSync(stateFile)).toBe(false);
   });
 
+  it('advises a command for a busy port that keeps the other flags, and starts with it', async () => {
+    await using other = createServer();
+    const refused = startRunner(['--port', String(await listenOnLoopback(other, 0)), '--no-console']);
+    await endOf(refused);
+
+    const [, flags = ''] = /is in use.* npx oncehook start (.+)$/m.exec(refused.printed()) ?? [];
+
+    expect(flags).toBe('--no-console --port 0');
+    await startRunner(flags.split(' ')).until('Oncehook is ready');
+  });
+
   it.each([
     ['an unreachable DynamoDB', '--dynamodb=http://127.0.0.1:PORT', /^oncehook: cannot reach DynamoDB at http/m],
     ['a debugger port in use', '--inspect=PORT', /^oncehook: Debugger port \d+ is unavailable/m],

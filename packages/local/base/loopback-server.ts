@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { Server } from 'node:http';
 import { connect, type Server as TcpServer } from 'node:net';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import { startWith } from './start-with.ts';
 
 /** All servers bind to this address, so that other machines cannot reach them. */
 export const LOOPBACK = '127.0.0.1';
@@ -12,7 +13,8 @@ export const LOOPBACK = '127.0.0.1';
  * @throws UserError when the port is taken or not allowed.
  */
 export async function listenOnLoopback(server: TcpServer, port: number): Promise<number> {
-  const inUse = () => new UserError(`port ${port} is in use: stop the other process, or choose another with --port N`);
+  const useFreePort = `use a free port: ${startWith('--port', '0')}`;
+  const inUse = () => new UserError(`port ${port} is in use: stop the other process, or ${useFreePort}`);
   // macOS would let this server share the port with one that listens on every address, as Next.js and Express do.
   if (port !== 0 && (await acceptsConnections(port))) throw inUse();
   server.listen(port, LOOPBACK);
@@ -22,7 +24,7 @@ export async function listenOnLoopback(server: TcpServer, port: number): Promise
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'EADDRINUSE') throw inUse();
     if (code === 'EACCES')
-      throw new UserError(`port ${port} needs elevated permissions: choose 1024 or higher with --port N`);
+      throw new UserError(`port ${port} needs elevated permissions: choose 1024 or higher, or ${useFreePort}`);
     throw error;
   }
   const address = server.address();

@@ -1,4 +1,5 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import { startWith } from '../base/start-with.ts';
 import type { FunctionFleet } from '../functions/function-fleet.ts';
 import { withInspector } from '../functions/inspect.ts';
 import type { Authorizer } from '../gateway/iam/iam.ts';
@@ -124,7 +125,7 @@ export function createDeployment({
     for (const [key, name] of imported) {
       if (await tableExists(dynamodb, name)) continue;
       onWarning(
-        `table ${key} is imported, so its key schema is unknown. Pass --table ${key}=PARTITION,SORT to create it.`,
+        `table ${key} is imported, so its key schema is unknown. To create it, run: ${startWith('--table', `${key}=PARTITION,SORT`)}`,
       );
     }
   }

@@ -1,6 +1,8 @@
 /** The `--table` flag, which gives the key schema of an imported table or of one of its indexes. */
+
 import { InvalidArgumentError } from 'commander';
 import { UserError } from '../../../lambda/core/user-error.ts';
+import { startWith } from '../base/start-with.ts';
 import { attributeType, type KeySchema, keyAttributesOf, type TableKeys } from '../stack/template/table-specs.ts';
 
 /** One use of the flag. */
@@ -42,7 +44,8 @@ function toTable(name: string, flags: readonly TableFlag[]): TableKeys {
   const own = flags.filter(({ table }) => table === name);
   const keys = own.findLast(({ index }) => index === undefined)?.keys;
   if (keys === undefined) {
-    throw new UserError(`An index of ${name} needs the keys of its table: --table ${name}=PARTITION,SORT`);
+    const command = startWith('--table', `${name}=PARTITION,SORT`);
+    throw new UserError(`An index of ${name} needs the keys of its table: ${command}`);
   }
   const indexes = Object.fromEntries(own.flatMap(({ index, keys }) => (index === undefined ? [] : [[index, keys]])));
   const attributes = [keys, ...Object.values(indexes)].flatMap(keyAttributesOf);

@@ -1,7 +1,9 @@
 /** `--inspect`: each function that runs handlers gets one long-lived process with a debugger port. */
+
 import { createServer } from 'node:http';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { closeServer, listenOnLoopback } from '../base/loopback-server.ts';
+import { startWith } from '../base/start-with.ts';
 import type { StackSpec } from '../stack/template/stack-spec.ts';
 import type { PoolSettings } from './function-pool.ts';
 
@@ -45,7 +47,8 @@ export async function requireInspectPorts(firstPort: number): Promise<void> {
     const port = portAt(firstPort, offset);
     const server = createServer();
     await listenOnLoopback(server, port).catch(() => {
-      throw new UserError(`Debugger port ${port} is unavailable. Pass the first of three free ports: --inspect PORT`);
+      const command = startWith('--inspect', 'PORT');
+      throw new UserError(`Debugger port ${port} is unavailable. Pass the first of three free ports: ${command}`);
     });
     await closeServer(server);
   }

@@ -1,3 +1,4 @@
+import { startWith } from '../../base/start-with.ts';
 import type { TableSpec } from '../../stack/template/table-specs.ts';
 
 /**
@@ -9,7 +10,7 @@ export function withoutUnknownIndexes(table: TableSpec, warn: (text: string) => 
   for (const index of [...local, ...global]) {
     if (known.includes(index)) continue;
     warn(
-      `${table.logicalId} was created without the unsupported index ${index.IndexName}. To query it, use DynamoDB Local with --dynamodb URL.`,
+      `${table.logicalId} was created without the unsupported index ${index.IndexName}. To query it, use DynamoDB Local with: ${startWith('--dynamodb', 'URL')}`,
     );
   }
   return { ...table, create: { ...create, ...(known.length > 0 && { GlobalSecondaryIndexes: known }) } };

@@ -26,7 +26,7 @@ describe('stream positions', () => {
     await writeFile(file, '[["Mapping');
 
     expect(() => openPositions(file)).toThrow(
-      `${file} cannot be read. Restore it, or choose another folder with --data DIR.`,
+      `${file} cannot be read. Restore it, or choose another folder: npx oncehook start --data DIR`,
     );
   });
 

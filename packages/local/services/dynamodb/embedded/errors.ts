@@ -1,4 +1,5 @@
 import type { AttributeValue, CancellationReason } from '@aws-sdk/client-dynamodb';
+import { startWith } from '../../../base/start-with.ts';
 
 /** A DynamoDB error response: a name, a message, and any fields specific to the error type. */
 export class DynamoDbError extends Error {
@@ -16,7 +17,7 @@ export class NotModelled extends DynamoDbError {
   constructor(what: string) {
     super(
       'UnknownOperationException',
-      `the embedded DynamoDB does not support ${what}. Use DynamoDB Local with: oncehook start --dynamodb URL`,
+      `the embedded DynamoDB does not support ${what}. Use DynamoDB Local with: ${startWith('--dynamodb', 'URL')}`,
     );
   }
 }

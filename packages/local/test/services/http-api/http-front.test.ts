@@ -98,6 +98,6 @@ describe('the HTTP API server', () => {
 
     const second = startHttpFront(Number(new URL(url).port), echo);
 
-    await expect(second).rejects.toThrow(/^port \d+ is in use: .*--port N$/);
+    await expect(second).rejects.toThrow(/^port \d+ is in use: .*npx oncehook start --port 0$/);
   });
 });

@@ -136,7 +136,7 @@ describe('a persistent store', () => {
 it('a journal with a damaged line is rejected without quoting the line', () => {
   writeFileSync(file, '{"kind":"change","item":{"hush\n{}\n');
 
-  expect(open).toThrow(`${file} cannot be read. Restore it, or choose another folder with --data DIR.`);
+  expect(open).toThrow(`${file} cannot be read. Restore it, or choose another folder: npx oncehook start --data DIR`);
 });
 
 describe('TTL expiry', () => {
