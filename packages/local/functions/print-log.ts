@@ -17,6 +17,11 @@ const CONSOLE_FIELDS = ['timestamp', 'level', 'requestId', 'message'];
 
 const IN_PROGRESS = 'another attempt has this event, so the handler did not run';
 
+/** Synthesis sees only the files that are read at import. The last two texts are those of nunjucks and email-templates. */
+const MISSING_FILE = /ENOENT|template not found|files for the template/;
+const COPY_FILES =
+  "If the file is yours, and holds no key, list it in bundling.copyFiles, and open it by its path from the project's root. Keep keys in secret().";
+
 /**
  * Formats a log line for the terminal: outcomes as a summary, other JSON lines in full, and metrics not at all
  * (`undefined`). Control characters are escaped, because senders control much of the text.
@@ -33,6 +38,7 @@ export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefine
       ...(outcome.outcome === 'in-progress' ? [IN_PROGRESS] : []),
       ...secretDetails(fields),
       ...errorDetails(fields),
+      ...(MISSING_FILE.test(`${outcome.reason} ${fields['errorCauses']}`) ? [COPY_FILES] : []),
     ].join('\n    ');
   if (fields['message'] === undefined && fields['_aws'] !== undefined) return undefined;
 

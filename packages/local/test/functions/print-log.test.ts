@@ -18,6 +18,17 @@ describe('formatLogEntry', () => {
     expect(line).toBe('receive  duplicate    stripe  invoice.paid  evt_1  4 ms');
   });
 
+  it.each([
+    [{ errorMessage: "ENOENT: no such file or directory, open 'emails/a.html'" }, true],
+    [{ errorMessage: 'template not found: a.html' }, true],
+    [{ errorMessage: 'Cannot render', errorCauses: "Error: ENOENT: no such file or directory, open 'a.html'" }, true],
+    [{ errorMessage: 'Mail API: 500' }, false],
+  ])('advises copyFiles only for a missing file: %j', (error, isAdvised) => {
+    const line = printed(JSON.stringify({ message: 'event outcome', outcome: 'queued', errorName: 'Error', ...error }));
+
+    expect(/holds no key, list it in bundling\.copyFiles/.test(String(line))).toBe(isAdvised);
+  });
+
   it('prints the time of an expired event', () => {
     const line = printed(
       '{"level":"INFO","message":"event outcome","outcome":"expired","source":"clerk","eventType":"user.created","eventId":"msg_1","eventTime":"2022-05-31T15:56:31.835Z"}',
