@@ -1,20 +1,18 @@
 /** A consumer makes a receipt from its own files, with real libraries, in a monorepo whose CDK app is in `infra/`. */
-import { exec, execFile } from 'node:child_process';
-import { chmodSync, cpSync, globSync, readFileSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
+import { exec } from 'node:child_process';
+import { cpSync, globSync, readFileSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { unzipSync } from 'fflate';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { writeEnvironment } from '../../../lambda/environment.ts';
 import { listenOnLoopback } from '../../../packages/local/base/loopback-server.ts';
-import { CONFIG } from '../../support/config.ts';
 import { root } from '../../support/docs/pages.ts';
 import { createOutsideProject } from '../../support/packages/outside-project.ts';
 import { startCommand } from '../../support/packages/start-command.ts';
 import { usersEnvironment } from '../../support/packages/users-environment.ts';
-import { aFolder } from '../../support/stack/a-folder.ts';
+import { runConsumerAsset } from './run-consumer-asset.ts';
 
 const project = createOutsideProject(root);
 const [hooks, infra] = [join(project.folder, 'hooks'), join(project.folder, 'infra')];
@@ -91,45 +89,9 @@ describe('with the emulator', () => {
 
   it('the asset sends the receipt, as an unprivileged user in a read-only folder', async () => {
     await run('CDK_OUTDIR=cdk.out node app.ts', infra);
-    const { Resources } = JSON.parse(readFileSync(join(infra, 'cdk.out/Receipts.template.json'), 'utf8'));
-    const id = Object.keys(Resources).find((name) => /Consume/.test(name) && Resources[name].Properties.Code) ?? '';
-    const { Code, Environment } = Resources[id].Properties;
-    // The copy cannot reach the project's packages. Node.js is copied too, because its folder may be private.
-    const cwd = aFolder();
-    cpSync(join(infra, `cdk.out/asset.${Code.S3Key.replace('.zip', '')}`), cwd, { recursive: true });
-    cpSync(process.execPath, join(cwd, 'node'));
-    chmodSync(cwd, 0o755);
-    await run('chmod -R a-w .', cwd);
-    onTestFinished(async () => void (await run('chmod -R u+w .', cwd)));
-    const { tables, endpoints, credentials, region } = state();
-    const attributes = Object.entries({ id: 'from-asset', topic: 'receipt', createdAt: new Date().toISOString() });
-    const messageAttributes = Object.fromEntries(attributes.map(([name, stringValue]) => [name, { stringValue }]));
-    const Records = [
-      {
-        messageId: '1',
-        receiptHandle: '1',
-        body: '"Jürgen"',
-        attributes: { ApproximateReceiveCount: '1' },
-        messageAttributes,
-      },
-    ];
-    const invoke = `assert.throws(() => fs.writeFileSync('a', ''), /EACCES/);
-      import('./index.mjs').then(({ handler }) => handler(${JSON.stringify({ Records })}, { getRemainingTimeInMillis: () => 60_000 })).then(() => process.exit());`;
-    const { NODE_ENV, NODE_OPTIONS, MAIL_API_URL } = Environment.Variables;
+    const template = join(infra, 'cdk.out/Receipts.template.json');
 
-    const { stdout } = await promisify(execFile)(join(cwd, 'node'), ['--eval', invoke], {
-      cwd,
-      ...(process.getuid?.() === 0 && { uid: 65_534, gid: 65_534 }),
-      env: {
-        ...writeEnvironment('consume', { ...CONFIG, inboxTable: tables.inbox }),
-        ...{ NODE_ENV, NODE_OPTIONS, MAIL_API_URL },
-        AWS_ENDPOINT_URL: endpoints.dynamodb,
-        AWS_REGION: region,
-        AWS_ACCESS_KEY_ID: credentials.accessKeyId,
-        AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
-        AWS_EC2_METADATA_DISABLED: 'true',
-      },
-    });
+    const stdout = await runConsumerAsset(template, state(), 'receipt', 'Jürgen');
 
     expect(stdout).toContain('"outcome":"processed"');
     await expectReceipt();
