@@ -90,11 +90,12 @@ export function useMachine({ node, npm }: Versions) {
 
 /** Starts the emulator of an installed clone, and sends one event twice, as the README does. */
 export async function expectDedupHit({ env, run }: Machine, cwd: string): Promise<void> {
-  await using _running = await startCommand('npm start -- --port 0', 'Oncehook is ready', { cwd, env });
+  await using running = await startCommand('npm start -- --port 0', 'Oncehook is ready', { cwd, env });
 
   const sent = await run('npx oncehook send stripe invoice.paid --times 2', cwd);
 
   expect(sent).toContain('1 processed, 1 duplicate');
+  expect(running.output()).not.toMatch(/changes in a bundle|which git ignores/);
   // The README's screenshot shows the event's write.
   expect(await run(`npx oncehook events show ${/evt_\w+/.exec(sent)} --effects`, cwd)).toContain('ADD balance');
 }

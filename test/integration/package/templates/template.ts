@@ -6,7 +6,7 @@ import { root } from '../../../support/docs/pages.ts';
 import { seedModules } from '../../../support/packages/seed-modules.ts';
 import { projectEnvironment as env, shell } from '../../../support/packages/shell.ts';
 import { startCommand } from '../../../support/packages/start-command.ts';
-import { expectNoShellWarning } from './test-stage.ts';
+import { expectNoAdvice } from './test-stage.ts';
 
 interface Template {
   /** The flags of `init`. */
@@ -60,7 +60,7 @@ export function useTemplate({ flags, stack, hasEmptyCache = false, prepareLive }
 
     await synthesize();
 
-    expectNoShellWarning(join(parent, 'live'));
+    expectNoAdvice(join(parent, 'live'));
     const template = read(`../live/${stack}-live.template.json`);
     expect(template).toContain('"Endpoint": "on-call@example.com"');
     expect(template).toContain('"STAGE": "live"');

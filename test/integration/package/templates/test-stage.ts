@@ -8,9 +8,10 @@ import { projectEnvironment, shell } from '../../../support/packages/shell.ts';
 /** The lifetimes in the test stage of a Stripe project. */
 export const DISPOSABLE = { retained: 0, protectedTables: 0, windowDays: 35, historyDays: 35 };
 
-export function expectNoShellWarning(outdir: string): void {
+/** Expects neither a warning about the shell's variables nor a notice about files. */
+export function expectNoAdvice(outdir: string): void {
   const assembly = globSync(join(outdir, '*.json')).map((file) => readFileSync(file, 'utf8'));
-  expect(assembly.join('\n').match(/^.*oncehook:bundling:shell-variables.*/gm)).toBeNull();
+  expect(assembly.join('\n').match(/^.*oncehook:(bundling:shell-variables|notice).*/gm)).toBeNull();
 }
 
 /** Variables of a user's shell that must not affect a project. */
@@ -22,7 +23,7 @@ export async function synthesizeTestStage(project: string) {
   const outdir = `${project}-test-stage`;
   const variables = { CDK_VALIDATION: 'false', CDK_OUTDIR: outdir, CDK_CONTEXT_JSON: JSON.stringify(context) };
   await shell('node bin/app.ts', project, { ...projectEnvironment, ...SHELL, ...variables });
-  expectNoShellWarning(outdir);
+  expectNoAdvice(outdir);
   const [file = ''] = globSync(join(outdir, '*.template.json'));
   const template = readFileSync(file, 'utf8');
   const resources: Record<string, Resource> = JSON.parse(template).Resources;
