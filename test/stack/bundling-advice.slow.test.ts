@@ -86,6 +86,16 @@ describe("a project's file", () => {
     expect(result).toEqual({ output: 'Hallo', advised });
   });
 
+  it('at a path from its source file gets advice that includes the import of path', () => {
+    const root = folderWith({ ...MAIL, 'package.json': '{}' });
+    const code = `import fs from 'node:fs'; ${print("__dirname + '/../emails/a.txt'")}`;
+    const entry = join(folderWith({ 'lambda/webhooks.ts': `${code}\n${SOURCES}` }, root), 'lambda/webhooks.ts');
+
+    expect(() => bundleFunctions({ entry, runtime: 'dist/runtime', outdir: aFolder() })).toThrow(
+      "path.resolve('emails/a.txt'), after importing path from 'node:path'",
+    );
+  });
+
   it('leads to copyFiles if it is JSON that is required by a computed path', () => {
     const result = follow("console.log(require(path.resolve('de.json')));", { 'de.json': '"Hallo"' });
 
