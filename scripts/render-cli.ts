@@ -1,4 +1,5 @@
 import { listCommands } from './list-commands.ts';
+import { markGenerated } from './mark-generated.ts';
 
 const OPENING = `# CLI reference
 
@@ -18,5 +19,5 @@ export function renderCli(): string {
     command.outputHelp();
     return `## ${name}\n\n\`\`\`text\n${help.join('').trim()}\n\`\`\`\n`;
   });
-  return [OPENING, ...sections].join('\n');
+  return markGenerated([OPENING, ...sections].join('\n'));
 }

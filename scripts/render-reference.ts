@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { LOG_FIELDS, METRICS, TOTALS_ONLY } from '../lambda/contract.ts';
 import { renderApiPages } from '../packages/reference/api-pages.ts';
+import { markGenerated } from './mark-generated.ts';
 import { PUBLIC_MODULES } from './package-manifest.ts';
 import { renderCli } from './render-cli.ts';
 import { renderSettings } from './render-settings.ts';
@@ -14,11 +15,11 @@ const root = resolve(import.meta.dirname, '..');
 export async function renderReference(): Promise<ReadonlyMap<string, string>> {
   const api = await renderApiPages(root, PUBLIC_MODULES);
   return new Map([
-    ...[...api].map(([file, text]) => [`docs/reference/api/${file}`, text] as const),
+    ...[...api].map(([file, text]) => [`docs/reference/api/${file}`, markGenerated(text)] as const),
     ['docs/reference/cli.md', renderCli()],
-    ['docs/reference/metrics.md', renderMetrics()],
+    ['docs/reference/metrics.md', markGenerated(renderMetrics())],
     ['docs/reference/settings.md', renderSettings()],
-    ['docs/reference/tags.md', renderTags()],
+    ['docs/reference/tags.md', markGenerated(renderTags())],
     [TEMPLATE_REVIEW, renderTemplateReview()],
   ]);
 }
