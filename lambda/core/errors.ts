@@ -54,7 +54,7 @@ const DENIAL =
  * message, the policy's ARN identifies an organization, and another error could quote an item.
  */
 export const denialIn = (error: unknown): string | undefined =>
-  DENIAL.exec(String(isOncehookError(error) ? error.cause : error))?.[1];
+  error instanceof Error ? DENIAL.exec(String(isOncehookError(error) ? error.cause : error.message))?.[1] : undefined;
 
 /** Appends {@link denialIn} to the text, if the error is a denial. */
 export const withDenial = (text: string, error: unknown): string => [text, denialIn(error) ?? []].flat().join(': ');

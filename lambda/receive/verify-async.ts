@@ -1,3 +1,4 @@
+import { withDenial } from '../core/errors.ts';
 import { summarise } from '../core/outcome.ts';
 import type { AsyncInput } from '../providers/engine/code-scheme.ts';
 import { valueAt } from '../providers/engine/read-location.ts';
@@ -29,9 +30,9 @@ export async function runAsyncVerifier(
   }
 }
 
-/** An error's name and code. Its message is omitted, because libraries put tokens and payloads in it. */
+/** An error's name, code and any denial. The rest is omitted, because libraries put tokens and payloads in it. */
 export function nameOfThrown(error: unknown): string {
   const code = valueAt(error, ['code']);
   const suffix = typeof code === 'string' && /^E[A-Z\d_]{2,60}$/.test(code) ? ` ${code}` : '';
-  return `${summarise(error).name}${suffix}`;
+  return withDenial(`${summarise(error).name}${suffix}`, error);
 }

@@ -3,6 +3,7 @@ import { translateError } from '../../../lambda/adapters/dynamodb/translate-erro
 import { queueUnavailable } from '../../../lambda/adapters/queue-unavailable.ts';
 import { createMessageVisibility } from '../../../lambda/adapters/sqs/message-visibility.ts';
 import { sendBatch } from '../../../lambda/adapters/sqs/send-batch.ts';
+import { denialIn } from '../../../lambda/core/errors.ts';
 import { describeFailure } from '../../../lambda/core/failure.ts';
 import { seconds } from '../../../lambda/core/time.ts';
 import { omitDiscarded } from '../../../lambda/extensions/history/discarded-entries.ts';
@@ -36,6 +37,10 @@ it('any other message of the SDK is left out, because it can quote an item', () 
   const error = sdkError('ResourceNotFoundException', { message: 'cus_7 was not found' });
 
   expect(translateError(error, 'claim').message).toBe('claim: ResourceNotFoundException');
+});
+
+it('a thrown object that cannot become a string is no denial', () => {
+  expect(denialIn(Object.create(null))).toBeUndefined();
 });
 
 it("a failure and its causes leave out the ARN of the denying policy, and keep a user's text after it", () => {

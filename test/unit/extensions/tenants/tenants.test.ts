@@ -14,6 +14,7 @@ import {
   zoom,
 } from '../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../support/config.ts';
+import { denialOf, denied } from '../../../support/denial.ts';
 import { bodyOf, event, SHOP } from '../../../support/flows/a-receiver.ts';
 import { sdkError } from '../../../support/protocol.ts';
 import { createReceiver } from '../../../support/receiver.ts';
@@ -269,6 +270,14 @@ describe("findTenant's get", () => {
 
     expect(await statusOf('acme')).toBe(503);
     expect(receiver.rejections).toMatchObject([{ reason: `findTenant failed: ${why}` }]);
+  });
+
+  it('logs the action that IAM denied to its own client', async () => {
+    const { statusOf, receiver, store } = await makeTenantReceiver();
+    store.find = () => Promise.reject(denied('ssm:GetParameter'));
+
+    expect(await statusOf('acme')).toBe(503);
+    expect(receiver.rejections).toMatchObject([{ reason: expect.stringContaining(denialOf('ssm:GetParameter')) }]);
   });
 });
 
