@@ -25,6 +25,12 @@ it('send advises doctor --deep if only a later delivery fails', async () => {
   expect(await notesFor(aResponse(200, 'processed'), aResponse(500))).toEqual([expect.stringMatching(SELF_TEST)]);
 });
 
+it('send still explains a rejected signature if a later delivery is throttled', async () => {
+  expect(await notesFor(aResponse(401, 'unauthenticated'), aResponse(503))).toEqual([
+    expect.stringContaining('The signature was rejected.'),
+  ]);
+});
+
 it('send advises secret set, and then doctor --deep, after no-secret', async () => {
   const [note] = await notesFor(aResponse(503, 'no-secret'));
 
