@@ -20,15 +20,16 @@ export function errorInLine(text: string): string {
     return /Error|ERROR/.test(text) ? omitPayloads(text.trim()) : '';
   }
   const isInformation = memberAt(line, 'level') === 'INFO' && memberAt(line, 'errorName') === undefined;
-  const isPlatformNews = memberAt(line, 'record') !== undefined && !hasFailed(memberAt(line, 'record', 'status'));
-  if (isInformation || isPlatformNews) return '';
+  const isRoutinePlatformEvent =
+    memberAt(line, 'record') !== undefined && !hasFailed(memberAt(line, 'record', 'status'));
+  if (isInformation || isRoutinePlatformEvent) return '';
   return (
     [...FIELDS.map((path) => memberAt(line, ...path)), firstFrame(memberAt(line, 'message', 'stackTrace'))]
       // The access log has `-` for no value.
       .flatMap((value) => (typeof value === 'string' && value !== '-' ? omitPayloads(value) : []))
       .join(': ')
-      // The report would hide a position in the bundle that is a URL.
-      .replaceAll('file:///var/task/', '')
+      // The report would hide a position in the bundle or the runtime that is a URL.
+      .replace(/file:\/\/\/var\/(task\/)?/g, '')
   );
 }
 

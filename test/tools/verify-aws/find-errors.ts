@@ -89,7 +89,7 @@ async function readLog({ logs: client, since, signal }: ErrorSearch, logGroupNam
   }
 }
 
-/** Returns the most frequent texts, and then why it could not read on. */
+/** Returns the most frequent texts, and then why the reading stopped, if it did not finish. */
 async function tally(place: string, signal: AbortSignal, read: (add: Add) => Promise<void>): Promise<FoundError[]> {
   const counts = new Map<string, number>();
   function add(found: string): void {

@@ -9,14 +9,18 @@ const PRIVATE: readonly (readonly [RegExp, string])[] = [
   // The name of one of the stack's own resources shows which role was denied, and on what.
   [/\barn:[^\s"'`]*?OncehookVerify-[\da-f]+-(\w+)[^\s"'`]*/gi, '[ARN of $1]'],
   [/\barn:[^\s"'`]+/g, '[ARN]'],
-  [/[\w.+-]+@[\w-]+(\.[\w-]+)+/g, '[email]'],
-  [/[\w.-]+\.(amazonaws\.[a-z.]+|api\.aws|localhost)\b/g, '[host]'],
-  [/(?<=\bE(NOTFOUND|AI_AGAIN|TIMEDOUT|CONN[A-Z]+|[A-Z]+UNREACH) )\S+/g, '[host]'],
+  [/[\w.+-]+@([\w-]+\.)+[a-z]{2,}/gi, '[email]'],
+  // A service principal, such as `events.amazonaws.com`, is kept.
+  [/(?<![\w.-])(?![\w-]+\.amazonaws\.com\b)[\w.-]+\.(amazonaws\.[a-z.]+|api\.aws|localhost|internal)\b/g, '[host]'],
+  [/(?<=\b(E(NOTFOUND|AI_AGAIN|TIMEDOUT|CONN[A-Z]+|[A-Z]+UNREACH) |Host: |DNS:))\S+/g, '[host]'],
   [/\b\d{1,3}(\.\d{1,3}){3}\b/g, '[host]'],
   [/(?<![\w:])(?=[\da-f:]*::|(\w+:){7})[\da-f:]{3,}(?![\w:])/gi, '[host]'],
-  [/\b(whsec|[rs]k_live|[rs]k_test)_\S+|(?<=\bBearer )\S+|\b(AKIA|ASIA|AIDA|AROA)[A-Z0-9]{12,}/g, '[secret]'],
-  // A session token, or a secret access key. Neither is a path in the template, or ends with the hash of a logical ID.
-  [/(?<![\w+/=])(?!\/Resources\/)([\w+/=]{100,}|[A-Za-z\d+/]{40}(?<![\dA-F]{8}))(?![\w+/=])/g, '[secret]'],
+  [
+    /\b(whsec|[rs]k_live|[rs]k_test)_\S+|(?<=\bBearer |failure message: )\S+|\b(AKIA|ASIA|AIDA|AROA)[A-Z0-9]{12,}/g,
+    '[secret]',
+  ],
+  // A session token, or a secret access key. Neither starts like a path, or ends with the hash of a logical ID.
+  [/(?<![\w+/=])(?!\/(Resources|var)\/)([\w+/=]{100,}|[A-Za-z\d+/]{40}(?<![\dA-F]{8}))(?![\w+/=])/g, '[secret]'],
   [/(?<!\d)(\d{12}|\d{4}-\d{4}-\d{4})(?!\d)/g, '[account]'],
   // An organization, one of its units or policies, or a network.
   [/(?<![\w-])(o|ou-\w+|p|vpce?)-[a-z\d]{8,}\b/g, '[ID]'],
@@ -29,17 +33,21 @@ export function redact(text: string): string {
   return folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, '[folder]/'), withoutNames);
 }
 
-/** The start of an object, in JSON, in JSON inside a string, or as Node.js prints it. */
-const OBJECT_START = /\{\s*\\*["']?[\w-]+\\*["']?\s*:/;
+/** The start of an object or an array of strings: in JSON, in JSON inside a string, or as Node.js prints it. */
+const DATA_START = /\{\s*\\*["']?[\w-]+\\*["']?\s*:|\[\s*\\*["'{]/;
+
+/** `JSON.parse` quotes the text around the place where it failed. */
+const UNPARSED = /(\.\.\.)?".*"(\.\.\.)?(?= is not valid JSON)/s;
 
 /**
- * Replaces everything from the first object's start to the last one's end. If the braces do not match, the object may
- * have been cut, so the rest of the text is replaced.
+ * Replaces everything from the start of the first object or array to the end of the last. If the brackets do not match,
+ * the data may have been cut, so the rest of the text is replaced.
  */
-export function omitPayloads(text: string): string {
-  const start = text.search(OBJECT_START);
+export function omitPayloads(error: string): string {
+  const text = error.replace(UNPARSED, '[payload]');
+  const start = text.search(DATA_START);
   if (start === -1) return text;
   const rest = text.slice(start);
-  const isClosed = rest.split('{').length === rest.split('}').length;
-  return `${text.slice(0, start)}[payload]${isClosed ? rest.slice(rest.lastIndexOf('}') + 1) : ''}`;
+  const isClosed = rest.split(/[[{]/).length === rest.split(/[\]}]/).length;
+  return `${text.slice(0, start)}[payload]${isClosed ? rest.replace(/.*[\]}]/s, '') : ''}`;
 }

@@ -20,8 +20,12 @@ export function countVerdicts(results: readonly CheckResult[]): string {
 
 const asCell = (text: string): string => text.replaceAll('|', '\\|').replaceAll('<', '&lt;').replaceAll('\n', '<br>');
 
+/** A payload in one of `doctor`'s findings must not hide the next. */
+const FINDING_START = /\n(?=(?:fail|warn|skip) )/;
+
 /** The CDK never sees a payload. Its JSON is CloudFormation's description of a failure. */
-const publicPartOf = (detail: string): string => redact(detail.startsWith('cdk ') ? detail : omitPayloads(detail));
+const publicPartOf = (detail: string): string =>
+  redact(detail.startsWith('cdk ') ? detail : detail.split(FINDING_START).map(omitPayloads).join('\n'));
 
 const MAX_ERROR_CHARACTERS = 500;
 

@@ -18,6 +18,7 @@ it.each([
     { level: 'WARN', message: 'failed', errorMessage: 'bad {"id":"cus', errorLocation: 'a.ts' },
     'failed: bad [payload]: a.ts',
   ],
+  [{ message: { stackTrace: ['at load (file:///var/runtime/index.mjs:1:2)'] } }, 'at load (runtime/index.mjs:1:2)'],
   [{ type: 'platform.initReport', record: { phase: 'init', status: 'timeout' } }, 'platform.initReport: init: timeout'],
   [{ type: 'platform.report', record: { status: 'success' } }, ''],
   [{ type: 'platform.start', record: { requestId: '1a2b' } }, ''],

@@ -21,6 +21,11 @@ it.each([
   ['got {"a":{"b":"cus_7"}} twice', 'got [payload] twice'],
   ['got "{\\"a\\":{\\"b\\":1},\\"c\\":\\"cus', 'got "[payload]'],
   ["got {\n  customer: 'cus_7'\n}", 'got [payload]'],
+  ['fail a: {"a":1\nfail b: denied\nfail c: {"a":1}', 'fail a: [payload]<br>fail b: denied<br>fail c: [payload]'],
+  ['got ["cus_7",4900] twice', 'got [payload] twice'],
+  [`Unexpected token 'x', ..."cus_7","am"... is not valid JSON`, "Unexpected token 'x', [payload] is not valid JSON"],
+  ['ip-10-0-1-5.ec2.internal, Host: proxy.acme.com. is not', '[host], Host: [host] is not'],
+  ['Encoded authorization failure message: a-b_c', 'Encoded authorization failure message: [secret]'],
   ['bucket cdk-hnb659fds-assets-111122223333-eu-central-1', 'bucket cdk-hnb659fds-assets-[account]-eu-central-1'],
   ['POST https://a1b2.execute-api.eu-central-1.amazonaws.com/webhooks failed', 'POST [URL] failed'],
   ['ENOTFOUND a1b2.execute-api.eu-central-1.amazonaws.com', 'ENOTFOUND [host]'],
@@ -37,6 +42,8 @@ it.each([
   'AWS::DynamoDB::GlobalTable failed at 10:50:00 in index.mjs:1:7',
   `/Resources/${'Role/Properties/Policies/0'.repeat(4)}`,
   'ReceiveFunctionServiceRoleDefault0A1B2C3D'.slice(1),
+  'Invalid principal in policy: "SERVICE":"scheduler.amazonaws.com"',
+  "Cannot find module '/var/task/nodemodules/some/deep/path/abc' of @aws-sdk/client-sqs@3.700.0",
   'cdk deploy failed: { "dataPath": "/widgets/0" }',
 ])('reports the error %j unchanged', (detail) => {
   expect(reportOf(detail)).toContain(`\n| deployment | fail | 3 | ${detail} |\n`);
