@@ -14,13 +14,14 @@ import { pathWithin, projectRoot } from './project-root.ts';
 const TEXT = String.raw`[^'"\x60\\\n]*`;
 const LITERAL = `(?:'${TEXT}'|"${TEXT}"|\`${TEXT}\`)`;
 const OWN_FILE = String.raw`(?:__filename|(?:\w+\.)?fileURLToPath\(import\.meta\.url\))`;
-const OWN_FOLDER = String.raw`__dirname|import\.meta\.dirname|(?:\w+\.)?dirname\(${OWN_FILE}\)`;
-const FOLDER_CONSTANT = new RegExp(String.raw`(?<=\bconst )\w+(?= = (?:${OWN_FOLDER});?\r?$)`, 'gm');
+const FOLDER_OF_URL = String.raw`fileURLToPath\(new URL\(['"]\./?['"], import\.meta\.url\)\)`;
+const OWN_FOLDER = String.raw`__dirname|import\.meta\.dirname|(?:\w+\.)?(?:dirname\(${OWN_FILE}\)|${FOLDER_OF_URL})`;
+const FOLDER_CONSTANT = new RegExp(String.raw`(?<=\bconst )\w+(?=(?:: string)? = (?:${OWN_FOLDER});?\r?$)`, 'gm');
 const COMMENT_LINE = /^[ \t]*(\/\/|\/?\*).*/gm;
 
 /** The end of a path, from the first segment with a placeholder such as `{{lng}}`, `${name}` or `*`. */
 const VARIABLE_END = /(^|\/)[^/]*[{*].*/;
-const HIDDEN_NAME = /(^|\/)\./;
+const HIDDEN_OR_ENV = /(^|\/)\.|\.env$/;
 
 const literal = (path: string): string => (path.includes('${') ? `\`${path}\`` : quote(path));
 
@@ -42,11 +43,17 @@ const formsOf = (folder: string): readonly { pattern: string; rewrite: Rewrite }
 /** `written` is the path from the source file's folder. */
 function findPaths(source: string): readonly { code: string; written: string; rewrite: Rewrite }[] {
   const text = source.replaceAll(COMMENT_LINE, '');
-  const folder = String.raw`(?<![\w.])(?:${[OWN_FOLDER, ...(text.match(FOLDER_CONSTANT) ?? [])].join('|')})`;
+  const folder = String.raw`(?<![\w.])(?:${[OWN_FOLDER, ...new Set(text.match(FOLDER_CONSTANT))].join('|')})`;
   return formsOf(folder).flatMap(({ pattern, rewrite }) =>
     [...text.matchAll(new RegExp(pattern, 'g'))].map(([code, literals = '']) => ({
-      code: code.replaceAll(/\s*\n\s*/g, ' '),
-      written: posix.join('.', ...literals.split(/(?:^|['"`]),\s*['"`]|['"`]/)),
+      code: code.replaceAll(/\r?\n\s*/g, ' '),
+      written: posix.join(
+        '.',
+        literals
+          .split(/(?:^|['"`]),\s*['"`]|['"`]/)
+          .filter(Boolean)
+          .join('/'),
+      ),
       rewrite,
     })),
   );
@@ -85,7 +92,7 @@ export async function describeSourcePaths(
 
 /** Excludes `.env`, packages, and a folder that contains the source file. */
 const isWorthCopying = (root: string, target: string, sourceFile: string): boolean =>
-  !HIDDEN_NAME.test(target) &&
+  !HIDDEN_OR_ENV.test(target) &&
   !target.split('/').includes('node_modules') &&
   pathWithin(join(root, target), join(root, sourceFile)) === undefined &&
   existsSync(join(root, target));

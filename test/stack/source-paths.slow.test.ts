@@ -12,6 +12,7 @@ import { followNotice } from '../support/stack/follow-notice.ts';
 const FILES: Files = {
   'package.json': '{ "type": "module" }',
   '.env': '',
+  'prod.env': '',
   'emails/a.txt': 'Hallo',
   'locales/de.txt': 'Danke',
   'our texts/b.txt': 'Welt',
@@ -43,6 +44,7 @@ it.each([
   ["new URL('../emails/a.txt', import.meta.url)", 'emails/a.txt', 'Hallo'],
   ["new URL('a.txt', new URL('../emails/', import.meta.url))", 'emails', 'Hallo'],
   ["path.join(path.dirname(url.fileURLToPath(import.meta.url)), '../our texts/b.txt')", 'our texts/b.txt', 'Welt'],
+  ["path.join(url.fileURLToPath(new URL('.', import.meta.url)), '../emails/a.txt')", 'emails/a.txt', 'Hallo'],
   ["path.join(here, '../emails/a.txt')", 'emails/a.txt', 'Hallo'],
 ])("rewrites %s, so that it works from the project's root", async (expression, listed, text) => {
   const code = `${PRELUDE}
@@ -94,6 +96,12 @@ describe('the notice', () => {
     ]);
   });
 
+  it("covers a typed constant that holds the module's folder", async () => {
+    const code = "const dir: string = import.meta.dirname;\njoin(dir, '../locales');";
+
+    expect(await noticesFor(code, { file: 'lambda/texts.ts' })).toEqual([expect.stringContaining("add 'locales'")]);
+  });
+
   it('does not advise copyFiles for a folder that is already copied', async () => {
     const notices = await noticesFor(LOCALES, { copied: ['locales/de.txt'] });
 
@@ -110,6 +118,8 @@ describe('the notice', () => {
   it.each<[string, string, Parameters<typeof noticesFor>[1]?]>([
     ['a comment', `// ${LOCALES}\n/**\n * ${LOCALES}\n */`],
     ['.env', "join(__dirname, '../.env');"],
+    ['another environment file', "join(__dirname, '../prod.env');"],
+    ['more segments than a call accepts', `join(__dirname${", 'x'".repeat(200_000)});`],
     ["a package's file", "join(__dirname, '../node_modules/fonts/a.ttf');"],
     ["a package's code", "join(__dirname, '../../locales');", { file: 'node_modules/fonts/index.js' }],
     ['a file that is not code', LOCALES, { file: 'lambda/notes.txt' }],
