@@ -41,7 +41,7 @@ export function adviseProjectFile(job: BundleJob, thrown: Thrown): readonly stri
       : undefined;
   }
   const isListed = job.bundling.copyFiles?.some((each) => resolve(root, each) === resolve(root, path));
-  const usePath = `Open it by its path from the project's root, as in path.resolve(${quote(path)}), after importing path from 'node:path'. A path that is relative to a source file changes in a bundle.`;
+  const usePath = `Open it by its path from the project's root, as in path.resolve(${quote(path)}), after importing path from 'node:path'. If the code computes the end of the path, keep that part. A path that is relative to a source file changes in a bundle.`;
   if (isCopied(job, path)) return [usePath];
   if (isListed)
     return [`${path} is not deployed, because it is empty. Put a file in it whose name has no leading dot.`];

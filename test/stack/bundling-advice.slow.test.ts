@@ -92,7 +92,7 @@ describe("a project's file", () => {
     const entry = join(folderWith({ 'lambda/webhooks.ts': `${code}\n${SOURCES}` }, root), 'lambda/webhooks.ts');
 
     expect(() => bundleFunctions({ entry, runtime: 'dist/runtime', outdir: aFolder() })).toThrow(
-      "path.resolve('emails/a.txt'), after importing path from 'node:path'",
+      "path.resolve('emails/a.txt'), after importing path from 'node:path'. If the code computes the end of the path, keep that part.",
     );
   });
 
