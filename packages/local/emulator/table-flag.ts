@@ -45,7 +45,9 @@ function toTable(name: string, flags: readonly TableFlag[]): TableKeys {
   const keys = own.findLast(({ index }) => index === undefined)?.keys;
   if (keys === undefined) {
     const command = startWith('--table', `${name}=PARTITION,SORT`);
-    throw new UserError(`An index of ${name} needs the keys of its table: ${command}`);
+    throw new UserError(
+      `An index of ${name} needs the keys of its table. Replace PARTITION and SORT with their names, and run: ${command}`,
+    );
   }
   const indexes = Object.fromEntries(own.flatMap(({ index, keys }) => (index === undefined ? [] : [[index, keys]])));
   const attributes = [keys, ...Object.values(indexes)].flatMap(keyAttributesOf);

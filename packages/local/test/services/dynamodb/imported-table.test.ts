@@ -40,12 +40,12 @@ it('--table declares the indexes of an imported table, in any order', async () =
 
 it('a query on an undeclared index names the flag', async () => {
   await expect(query(['users=id'], 'byCustomer')).rejects.toThrow(
-    'npx oncehook start --table KEY/byCustomer=PARTITION,SORT',
+    'replace the capitalized names, and run: npx oncehook start --table KEY/byCustomer=PARTITION,SORT',
   );
 });
 
 it.each([
-  [['users/byDate=customer'], 'needs the keys of its table: npx oncehook start --table users=PARTITION,SORT'],
+  [['users/byDate=customer'], 'with their names, and run: npx oncehook start --table users=PARTITION,SORT'],
   [['users=id', 'users/byId=id:N'], 'id is given as both S and N'],
   [['users/=id'], 'Expected a value like'],
 ])('--table %j is rejected', (values, problem) => {
