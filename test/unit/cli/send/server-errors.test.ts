@@ -25,10 +25,13 @@ it('send advises doctor --deep if only a later delivery fails', async () => {
   expect(await notesFor(aResponse(200, 'processed'), aResponse(500))).toEqual([expect.stringMatching(SELF_TEST)]);
 });
 
-it('send still explains a rejected signature if a later delivery is throttled', async () => {
-  expect(await notesFor(aResponse(401, 'unauthenticated'), aResponse(503))).toEqual([
-    expect.stringContaining('The signature was rejected.'),
-  ]);
+it.each([
+  [401, 'unauthenticated', 'The signature was rejected.'],
+  [503, 'no-secret', 'no usable signing secret'],
+])('send explains %i %s, although deliveries before and after it are throttled', async (status, outcome, text) => {
+  const notes = await notesFor(aResponse(503), aResponse(status, outcome), aResponse(503));
+
+  expect(notes).toEqual([expect.stringContaining(text)]);
 });
 
 it('send advises secret set, and then doctor --deep, after no-secret', async () => {
