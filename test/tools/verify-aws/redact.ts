@@ -13,7 +13,7 @@ const PRIVATE: readonly (readonly [RegExp, string])[] = [
   // A service principal, such as `events.amazonaws.com`, is kept.
   [/(?<![\w.-])(?![\w-]+\.amazonaws\.com\b)[\w.-]+\.(amazonaws\.[a-z.]+|api\.aws|localhost|internal)\b/g, '[host]'],
   [/(?<=\b(E(NOTFOUND|AI_AGAIN|TIMEDOUT|CONN[A-Z]+|[A-Z]+UNREACH) |Host: |DNS:))\S+/g, '[host]'],
-  [/\b\d{1,3}(\.\d{1,3}){3}\b/g, '[host]'],
+  [/\b([\w.+-]+@)?\d{1,3}(\.\d{1,3}){3}\b/g, '[host]'],
   [/(?<![\w:])(?=[\da-f:]*::|(\w+:){7})[\da-f:]{3,}(?![\w:])/gi, '[host]'],
   [
     /\b(whsec|[rs]k_live|[rs]k_test)_\S+|(?<=\bBearer |failure message: )\S+|\b(AKIA|ASIA|AIDA|AROA)[A-Z0-9]{12,}/g,
@@ -37,14 +37,20 @@ export function redact(text: string): string {
 const DATA_START = /\{\s*\\*["']?[\w-]+\\*["']?\s*:|\[\s*\\*["'{]/;
 
 /** `JSON.parse` quotes the text around the place where it failed. */
-const UNPARSED = /(\.\.\.)?".*"(\.\.\.)?(?= is not valid JSON)/s;
+const UNPARSED = /(?<=Unexpected token '.', )(\.\.\.)?".*"(\.\.\.)?(?= is not valid JSON)/s;
+
+/** Replaces the data that an error quotes. */
+export function omitPayloads(error: string): string {
+  // Whichever starts first can contain the other.
+  const start = error.search(DATA_START);
+  return omitData(start === -1 || error.search(UNPARSED) < start ? error.replace(UNPARSED, '[payload]') : error);
+}
 
 /**
  * Replaces everything from the start of the first object or array to the end of the last. If the brackets do not match,
  * the data may have been cut, so the rest of the text is replaced.
  */
-export function omitPayloads(error: string): string {
-  const text = error.replace(UNPARSED, '[payload]');
+function omitData(text: string): string {
   const start = text.search(DATA_START);
   if (start === -1) return text;
   const rest = text.slice(start);

@@ -26,6 +26,9 @@ it.each([
   [`Unexpected token 'x', ..."cus_7","am"... is not valid JSON`, "Unexpected token 'x', [payload] is not valid JSON"],
   ['ip-10-0-1-5.ec2.internal, Host: proxy.acme.com. is not', '[host], Host: [host] is not'],
   ['Encoded authorization failure message: a-b_c', 'Encoded authorization failure message: [secret]'],
+  [`got {"error":"Unexpected token 'x', "a" is not valid JSON","customer":"cus_7"}`, 'got [payload]'],
+  [`Unexpected token 'x', "{"a":x" is not valid JSON`, "Unexpected token 'x', [payload] is not valid JSON"],
+  ['ann@10.0.1.5 is away', '[host] is away'],
   ['bucket cdk-hnb659fds-assets-111122223333-eu-central-1', 'bucket cdk-hnb659fds-assets-[account]-eu-central-1'],
   ['POST https://a1b2.execute-api.eu-central-1.amazonaws.com/webhooks failed', 'POST [URL] failed'],
   ['ENOTFOUND a1b2.execute-api.eu-central-1.amazonaws.com', 'ENOTFOUND [host]'],
@@ -44,6 +47,7 @@ it.each([
   'ReceiveFunctionServiceRoleDefault0A1B2C3D'.slice(1),
   'Invalid principal in policy: "SERVICE":"scheduler.amazonaws.com"',
   "Cannot find module '/var/task/nodemodules/some/deep/path/abc' of @aws-sdk/client-sqs@3.700.0",
+  '"undefined" is not valid JSON',
   'cdk deploy failed: { "dataPath": "/widgets/0" }',
 ])('reports the error %j unchanged', (detail) => {
   expect(reportOf(detail)).toContain(`\n| deployment | fail | 3 | ${detail} |\n`);
