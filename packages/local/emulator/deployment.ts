@@ -125,7 +125,7 @@ export function createDeployment({
     for (const [key, name] of imported) {
       if (await tableExists(dynamodb, name)) continue;
       onWarning(
-        `table ${key} is imported, so its key schema is unknown. To create it, replace PARTITION and SORT with the names of its keys, and run: ${startWith('--table', `${key}=PARTITION,SORT`)}`,
+        `table ${key} is imported, so its key schema is unknown. To create it, replace PARTITION,SORT with the names of its one or two keys, and run: ${startWith('--table', `${key}=PARTITION,SORT`)}`,
       );
     }
   }

@@ -46,7 +46,7 @@ function toTable(name: string, flags: readonly TableFlag[]): TableKeys {
   if (keys === undefined) {
     const command = startWith('--table', `${name}=PARTITION,SORT`);
     throw new UserError(
-      `An index of ${name} needs the keys of its table. Replace PARTITION and SORT with their names, and run: ${command}`,
+      `An index of ${name} needs the one or two keys of its table. Replace PARTITION,SORT with their names, and run: ${command}`,
     );
   }
   const indexes = Object.fromEntries(own.flatMap(({ index, keys }) => (index === undefined ? [] : [[index, keys]])));

@@ -40,7 +40,7 @@ it('--table declares the indexes of an imported table, in any order', async () =
 
 it('a query on an undeclared index names the flag', async () => {
   await expect(query(['users=id'], 'byCustomer')).rejects.toThrow(
-    'replace the capitalized names, and run: npx oncehook start --table KEY/byCustomer=PARTITION,SORT',
+    'with your names, and run: npx oncehook start --table KEY/byCustomer=PARTITION,SORT',
   );
 });
 
