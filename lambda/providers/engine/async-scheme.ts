@@ -7,7 +7,8 @@ import type { Verification } from './scheme.ts';
 export interface AsyncSchemeOptions extends Partial<Omit<CodeScheme, 'kind' | 'verify' | 'verifyAsync'>> {
   /**
    * Resolves to `verified`, optionally with the decoded `payload`, or to `rejected`, which gets 401. Throw when there is
-   * no verdict, for example because the keys cannot be fetched: the response is 503. The error's message is not logged.
+   * no verdict, for example because the keys cannot be fetched: the response is 503. Of the error's message, only an
+   * IAM denial is logged.
    */
   readonly verify: (input: AsyncInput) => Promise<Verification>;
 }
