@@ -22,10 +22,11 @@ export const tenantSnapshotsKey = (receiver: string): string => `${snapshotsKey(
 
 /** Encodes a source. Handshakes, and URLs with a password or a query, are omitted because they may contain credentials. */
 export function encodeSource(source: Source): string {
+  const { placeholder: _placeholder, ...provider } = source.provider;
   const snapshot = {
     ...source,
     v: source.findTenant === undefined ? VERSION : TENANTS_VERSION,
-    provider: { ...source.provider, handshake: undefined, secretFields: undefined, requiresId: undefined },
+    provider: { ...provider, handshake: undefined, secretFields: undefined, requiresId: undefined },
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
     repairs: source.repairs && [...source.repairs].map(([name, rules]) => [name, [...rules.keys()]]),

@@ -1,0 +1,48 @@
+/**
+ * A placeholder and its content share an event ID, so only one of them can be applied. The placeholder therefore waits in
+ * the queue, without an inbox row or a history record, and is then dropped if the content has claimed the row. The worker
+ * starts the wait, so that the content also comes first after a pause or a backlog.
+ */
+import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
+import { isPlaceholder, mayBePlaceholder, PLACEHOLDER_WAIT } from '../authoring/placeholder.ts';
+import type { Source } from '../authoring/source.ts';
+import { isFinished } from '../core/inbox/inbox-row.ts';
+import type { Clock } from '../core/ports.ts';
+import type { QueuedEnvelope } from '../core/queue/envelope.ts';
+import { type EpochMs, plus } from '../core/time.ts';
+import type { OpenEnvelope } from './open-envelope.ts';
+
+export interface PlaceholderDeps {
+  readonly open: OpenEnvelope;
+  readonly readRow: InboxStore['read'];
+  readonly clock: Clock;
+}
+
+export type PlaceholderVerdict =
+  | { readonly kind: 'proceed' }
+  | { readonly kind: 'wait'; readonly until: EpochMs }
+  /** The row belongs to the content. If it is not finished, the content's own retry or dead letter will finish it. */
+  | { readonly kind: 'drop'; readonly isFinished: boolean };
+
+const PROCEED: PlaceholderVerdict = { kind: 'proceed' };
+
+/** Any other event proceeds. @throws OncehookError if the body or the row cannot be read. */
+export async function checkPlaceholder(
+  deps: PlaceholderDeps,
+  source: Source,
+  envelope: QueuedEnvelope,
+): Promise<PlaceholderVerdict> {
+  const { parked, force, notBefore, lineage } = envelope.wait;
+  // A redrive or a replay may be all that is left to finish the row.
+  if (!mayBePlaceholder(source, envelope) || parked !== undefined || force === true) return PROCEED;
+  const opened = await deps.open(source, envelope);
+  if (opened.kind !== 'event' || !isPlaceholder(source, opened.event)) return PROCEED;
+  if (notBefore === undefined) return { kind: 'wait', until: plus(deps.clock.now(), PLACEHOLDER_WAIT) };
+
+  // A row keeps the type of its first claim.
+  const row = await deps.readRow(opened.event.key);
+  if (row === undefined || envelope.types.includes(row.type)) return PROCEED;
+  // The message that replaces a failed redrive has no `parked`, but its lineage began when that redrive was sent.
+  const isRedrive = row.redrivenAt !== undefined && row.redrivenAt === lineage?.since;
+  return isRedrive ? PROCEED : { kind: 'drop', isFinished: isFinished(row) };
+}
