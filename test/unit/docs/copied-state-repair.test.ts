@@ -1,0 +1,163 @@
+/** Follows the repair guide after a bad release of the shop, whose consumer copies each membership to a chat server. */
+import { beforeEach, expect, it, vi } from 'vitest';
+import { defineSources, type EventRule, hours, stripe } from '../../../lambda/oncehook.ts';
+import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
+import { aCheckout } from '../../support/docs/a-credit-shop.ts';
+import { blocksOf, codeOf, commandWith } from '../../support/docs/pages.ts';
+import { runSample } from '../../support/docs/run-sample.ts';
+import { loadModule, loadSample } from './load-sample.ts';
+
+const PAGE = 'docs/operations/repair.md';
+const NAME = 'resync-role';
+
+const { consumer } = Object(loadSample("'order.changed': syncShipment"));
+const { membershipUpdated } = Object(loadSample('export const membershipUpdated'));
+const { repairs } = runSample(
+  `export const { repairs } = { ${codeOf(PAGE).find((code) => code.startsWith(`repairs: { '${NAME}'`)) ?? ''} };`,
+  loadModule(blocksOf(PAGE).find(({ file }) => file === `lambda/${NAME}.ts`)?.code ?? ''),
+);
+const [type = 'changed'] = Object.keys(repairs?.[NAME] ?? {});
+
+const REPLAY = commandWith(PAGE, 'replay --source').replace(/stripe --type \S+/, `shop --type ${type}`);
+
+/** The bad release stores the opposite of each membership. */
+const inverted: EventRule<{ isMember: boolean }> = {
+  ...membershipUpdated,
+  handle: (event, work) =>
+    membershipUpdated.handle({ ...event, body: { ...event.body, isMember: !event.body.isMember } }, work),
+};
+
+const sourcesWith = (rule: typeof inverted) =>
+  defineSources(
+    { shop: { provider: stripe(), retryFor: hours(20), on: { [type]: rule }, repairs } },
+    { strictLevel: 2 },
+  );
+
+const membership = (account: string, version: number, isMember: boolean, id = `${account}-${version}`) => ({
+  id,
+  type,
+  account,
+  version,
+  isMember,
+});
+
+const chat = { members: new Set<string>(), requests: 0 };
+
+beforeEach(() => {
+  Object.assign(chat, { members: new Set(), requests: 0 });
+  const api = vi.spyOn(globalThis, 'fetch').mockImplementation(async (url, request) => {
+    const [, , account = ''] = new URL(`${url}`).pathname.split('/');
+    chat.requests += 1;
+    const isFound = request?.method === 'PUT' ? chat.members.add(account) : chat.members.delete(account);
+    return new Response(null, { status: isFound ? 204 : 404 });
+  });
+  return () => api.mockRestore();
+});
+
+/** The shop after its fix was deployed. Only `ann` should have the role, but only `bob` and `cy` have it. */
+async function aFixedShop() {
+  const m = await aCheckout(consumer);
+  const now = () => new Date(m.clock.now()).toISOString();
+  const start = now();
+  async function send(...bodies: readonly object[]): Promise<void> {
+    m.clock.advance(1000);
+    for (const body of bodies) await m.sendSigned('shop', { body: JSON.stringify(body) });
+    await m.settle();
+  }
+  m.release('3f9a1c');
+  m.deploySources(sourcesWith(inverted));
+  await send(membership('ann', 1, true), membership('ann', 1, true, 'ann-twin'));
+  await send(membership('bob', 1, true), membership('bob', 2, false));
+  await send(membership('cy', 2, false), membership('cy', 1, true));
+  m.release('7d20e4');
+  const fixed = sourcesWith(membershipUpdated);
+  m.deploySources(fixed);
+  expect([...chat.members].toSorted()).toEqual(['bob', 'cy']);
+  async function run(line: string) {
+    m.clock.advance(1000);
+    const command = line.replaceAll(/npx oncehook | --stack \S+/g, '');
+    const words = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
+    const operator = m.operate();
+    // A replay of ordered events reads their rules from the project.
+    Object.assign(operator.context, { loadSources: async () => fixed });
+    return { code: await operator.run(...words, '--yes'), notes: operator.noted.join('\n') };
+  }
+  return {
+    ...m,
+    send,
+    /** Runs a command until its work has finished, and returns what its last run said. */
+    async finish(command: string) {
+      const line = command.replace('START', start).replace('AFTER_REPLAY', now());
+      await run(line);
+      await m.settle();
+      return run(line);
+    },
+    storedMembers: async () =>
+      (await m.stage.items('accounts')).flatMap(({ accountId, isMember }) => (isMember ? accountId : [])),
+  };
+}
+
+it('a replay alone corrects the table, and leaves the other system wrong', async () => {
+  const m = await aFixedShop();
+
+  await m.finish(REPLAY);
+
+  expect([await m.storedMembers(), [...chat.members]]).toEqual([['ann'], ['bob', 'cy']]);
+});
+
+it("the page's replay and repair correct the other system, and a second run changes nothing", async () => {
+  const m = await aFixedShop();
+  async function followPage(): Promise<void> {
+    for (const line of [REPLAY, commandWith(PAGE, `repair ${NAME}`)]) {
+      const { code, notes } = await m.finish(line);
+      expect(code, notes).toBe(0);
+      expect(notes).toContain(' 0 unfinished, 0 not checked');
+    }
+    await m.settle();
+  }
+
+  await followPage();
+  const first = [await m.storedMembers(), [...chat.members], chat.requests];
+  await followPage();
+
+  expect(first).toEqual([['ann'], ['ann'], expect.any(Number)]);
+  expect([await m.storedMembers(), [...chat.members], chat.requests]).toEqual(first);
+  expect([m.parked(), m.inQueue('outbox'), m.inQueue('outboxDlq')]).toEqual([[], [], []]);
+});
+
+it("the page's repair sends the newest state if events arrive after the replay", async () => {
+  const m = await aFixedShop();
+  await m.finish(REPLAY);
+  await m.send(membership('ann', 2, false), membership('bob', 3, true), membership('cy', 0, true));
+
+  await m.finish(commandWith(PAGE, `repair ${NAME}`));
+
+  expect([await m.storedMembers(), [...chat.members]]).toEqual([['bob'], ['bob']]);
+});
+
+it.each([
+  ['a late event and a twin', [membership('ann', 1, false), membership('ann', 2, true, 'twin')], ['ann']],
+  ['a cancellation', [membership('ann', 3, false)], []],
+  ['a cancellation and a return', [membership('ann', 3, false), membership('ann', 4, true)], ['ann']],
+])(
+  "the page's repair races %s, with failing calls, and ends right in every schedule",
+  async (_name, bodies, members) => {
+    await testSchedules({
+      calls: 'fail',
+      maxSchedules: 64,
+      async receiver() {
+        const tables = { accounts: { partitionKey: 'accountId' } };
+        const sources = sourcesWith(membershipUpdated);
+        const receiver = await testReceiver({ sources, consumer, tables, redirectSdk: false });
+        await receiver.send('shop', membership('ann', 2, true));
+        await receiver.drain();
+        // As after the replay, the table is right, and the role is missing.
+        chat.members.clear();
+        receiver.repair(NAME, 'shop');
+        return receiver;
+      },
+      events: bodies.map((body) => ({ source: 'shop', body })),
+      check: ({ parked }) => expect([[...chat.members], parked]).toEqual([members, []]),
+    });
+  },
+);
