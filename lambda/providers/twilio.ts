@@ -23,7 +23,8 @@ import { parseUnverifiedForm } from './engine/unverified-body.ts';
  * - A fallback request is a duplicate if the failed URL equals the fallback URL, with or without the latter's query
  *   (unconfirmed).
  * - Type: the message or call status, `EventType`, or the Event Streams `type`. `received` is an incoming message, and
- *   anything else is `callback`.
+ *   anything else is `callback`. A voicemail's transcription has the status of its call, so it can also have the type
+ *   `completed`. To tell it from the end of the call, check for `TranscriptionSid`.
  * - Response: empty TwiML, which sends no reply and ends a call.
  * - Timeout 15 s (unconfirmed). Twilio does not retry webhooks by default, so events are always queued. Event Streams
  *   retries for 4 hours.

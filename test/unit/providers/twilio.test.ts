@@ -2,7 +2,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { twilio } from '../../../lambda/oncehook.ts';
 import { CODE_SENDERS, signTwilio, TWILIO_URL } from '../../support/code-senders.ts';
-import type { Delivery } from '../../support/providers/delivery.ts';
+import { type Delivery, eventsIn, sourceOf } from '../../support/providers/delivery.ts';
 import { rejected, VERIFIED, verdictOf } from '../../support/verdict.ts';
 import { BODY_HASH } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
@@ -42,6 +42,15 @@ describe('twilio', () => {
   const verdict = (url: string, body: string, headers: Readonly<Record<string, string>>) =>
     verdictOf(preset.scheme, { url, body, headers, secrets: [secret] }).verdict;
   const verified = (signedText: string) => ({ ...VERIFIED, signedText });
+
+  it("gives a voicemail's transcription the type of its call's end, and another event ID", () => {
+    const [ended, transcribed] = [{}, { TranscriptionSid: 'TR1', TranscriptionStatus: 'completed' }].flatMap((fields) =>
+      eventsIn(sourceOf(preset), call({ CallStatus: 'completed', ...fields })),
+    );
+
+    expect([ended?.types, transcribed?.types]).toEqual([['completed'], ['completed']]);
+    expect(transcribed?.eventId).not.toBe(ended?.eventId);
+  });
 
   it('accepts a JSON body only if it matches the hash in the query', () => {
     const url = `${TWILIO_URL}?bodySHA256=${sha256}`;
