@@ -32,6 +32,13 @@ it.each([
   ['Invalid UpdateExpression: Attribute name is a reserved keyword; reserved keyword', ': status'],
   ['The parameter cannot be converted to a numeric value', ': cus_7'],
   ['1 validation error detected: Value', " 'cus_7' at 'key' failed to satisfy constraint"],
+  [
+    '1 validation error detected: Invalid UpdateExpression: Two document paths overlap with each other; must remove or rewrite one of these paths; path one',
+    ': [cus_7], path two: [cus_7, plan]',
+  ],
+  [`1 validation error detected: ${INVALID}: Input collection`, ' [cus_7, cus_7] contains duplicates.'],
+  ['1 validation error detected: The parameter cannot be converted to a numeric value', ': cus_7'],
+  ['1 validation error detected: Invalid UpdateExpression: Syntax error; token', ': "cus_7", near: "SET cus_7"'],
 ])('any other request logs %j, without %j', (kept, rest) => {
   const error = sdkError('ValidationException', { message: kept + rest });
 
