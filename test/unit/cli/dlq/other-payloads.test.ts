@@ -1,0 +1,80 @@
+/** A dead letter whose payload was not applied, although its ID has finished. The operator follows only the notes. */
+import { describe, expect, it } from 'vitest';
+import { defineSources, hmac } from '../../../../lambda/oncehook.ts';
+import { sectionLinkedIn } from '../../../support/docs/linked-advice.ts';
+import { SHOP } from '../../../support/flows/a-receiver.ts';
+import { credit } from '../../../support/history/a-bad-release.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
+import { DEAD_LETTERS } from '../../../support/receiver.ts';
+
+type System = Pick<Awaited<ReturnType<typeof createTestSystem>>, 'run' | 'workAll' | 'files'>;
+
+const commandsIn = (note: string): readonly string[] => note.match(/(?<=npx oncehook ).+?(?= --stack)/g) ?? [];
+
+/**
+ * Lists the DLQ and follows its first note, until the DLQ is empty.
+ *
+ * @param wasApplied How the operator judges a copy that the note says to check.
+ * @returns the saved bodies.
+ */
+async function emptyDlq(h: System, list: string, wasApplied = (_body: string, _note: string) => false) {
+  for (let round = 0; round < 10; round += 1) {
+    const { printed, notes } = await h.run(list);
+    if (printed.length === 0) return [...h.files.values()].map((bytes) => JSON.parse(Buffer.from(bytes).toString()));
+    const note = notes.split('\n').find((line) => line.includes(' is already ')) ?? expect.fail(notes);
+    let commands = commandsIn(note);
+    if (note.includes('check it with')) {
+      const [check = '', drop = '', ...otherwise] = commands;
+      commands = wasApplied((await h.run(check)).body, note) ? [drop] : otherwise;
+    }
+    for (const command of commands)
+      expect(await h.run(command.startsWith('dlq discard') ? `${command} --yes` : command)).toMatchObject({ code: 0 });
+    await h.workAll();
+  }
+  return expect.fail('the notes did not empty the DLQ');
+}
+
+describe.each([
+  ['with', false],
+  ['without', true],
+])('%s history', (_case, isOff) => {
+  it('two different events under a processed ID are saved before they are deleted', async () => {
+    const h = await createTestSystem({ isOff });
+    for (const amount of [5, 5, 7, 9, 5]) await h.deliver('e1', 'broken', { amount });
+    h.deploy('broken');
+
+    const { notes } = await h.run('dlq redrive --all');
+    await h.workAll();
+    const saved = await emptyDlq(h, commandsIn(notes)[0] ?? '');
+
+    expect(notes).toMatch(/Before you redrive again, .*dlq list/);
+    expect([saved.map(({ amount }) => amount).sort(), await h.effects()]).toEqual([[7, 9], 1]);
+    expect((await h.run('events show e1')).printed.join('\n')).toMatch(/status +processed/);
+  });
+
+  it('a whole batch that has been split is redriven, and its entries are applied once', async () => {
+    const h = await createTestSystem({ isOff });
+    await h.deliverBatch([{ id: 'e1', kind: 'paid' }]);
+    await h.workAll();
+    for (const { body } of [...h.queues.messages(DEAD_LETTERS)]) h.queues.put(DEAD_LETTERS, body);
+    const provider = hmac({ ...SHOP, batch: '$', type: '$.kind' });
+    h.deploySources(defineSources({ batch: { provider, on: { paid: credit(5) } } }));
+    await h.run('dlq redrive --all').then(() => h.workAll());
+
+    expect(await emptyDlq(h, 'dlq list')).toEqual([]);
+    expect(await h.stage.items('accounts')).toEqual([{ accountId: 'e1', balance: 5 }]);
+  });
+});
+
+it('the note on a different event comes first, so that a long list does not hide it', async () => {
+  const h = await createTestSystem();
+  const ids = Array.from({ length: 25 }, (_, n) => `e${n}`);
+  for (const id of ids) await h.deliver(id, 'broken', { amount: id === 'e24' ? 7 : 5 });
+  h.deploy('broken');
+  for (const id of ids) await h.deliver(id, 'broken', { amount: 5 });
+
+  const { notes } = await h.run('dlq list');
+
+  expect(notes).toMatch(/shop e24 is already processed\. One copy may be a different event.*… and \d+ more/s);
+  expect(sectionLinkedIn(notes)).toContain('resend the skipped events');
+});
