@@ -1,6 +1,6 @@
 /** A dead letter whose payload was not applied, although its ID has finished. The operator follows only the notes. */
 import { describe, expect, it } from 'vitest';
-import { defineSources, hmac } from '../../../../lambda/oncehook.ts';
+import { defineSources, type Handler, hmac, Permanent } from '../../../../lambda/oncehook.ts';
 import { sectionLinkedIn } from '../../../support/docs/linked-advice.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
 import { credit } from '../../../support/history/a-bad-release.ts';
@@ -63,6 +63,30 @@ describe.each([
 
     expect(await emptyDlq(h, 'dlq list')).toEqual([]);
     expect(await h.stage.items('accounts')).toEqual([{ accountId: 'e1', balance: 5 }]);
+  });
+
+  it.each([true, false])('an entry that shares its ID is saved, if the other has its type: %s', async (isSame) => {
+    const h = await createTestSystem({ isOff });
+    const entries = [
+      { id: 'e1', type: 'broken', amount: 5 },
+      { id: 'e1', type: isSame ? 'broken' : 'failing', amount: 7 },
+    ];
+    const provider = hmac({ ...SHOP, batch: '$' });
+    const deploy = (handle: Handler) => h.deploySources(defineSources({ batch: { provider, on: { '*': handle } } }));
+    deploy(() => Promise.reject(new Permanent('no such plan')));
+    for (const _ of [1, 2]) await h.deliverBatch(entries).then(() => h.workAll());
+    const applied: number[] = [];
+    deploy(async ({ body }) => void applied.push(Object(body).amount));
+    await h.run('dlq redrive --all').then(() => h.workAll());
+    const checked: number[] = [];
+
+    const saved = await emptyDlq(h, 'dlq list', (body, note) => {
+      const { amount } = JSON.parse(body)[Number(/is event (\d+)/.exec(note)?.[1]) - 1];
+      checked.push(amount);
+      return applied.includes(amount);
+    });
+
+    expect([applied, checked.sort(), saved]).toEqual([[5], [5, 7, 7], [entries, entries]]);
   });
 });
 
