@@ -4,6 +4,7 @@ import { defineSources, type Handler, hmac, Permanent } from '../../../../lambda
 import { sectionLinkedIn } from '../../../support/docs/linked-advice.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
 import { credit } from '../../../support/history/a-bad-release.ts';
+import { aMailer } from '../../../support/history/a-mailer.ts';
 import { createTestSystem } from '../../../support/history/test-system.ts';
 import { DEAD_LETTERS } from '../../../support/receiver.ts';
 
@@ -101,4 +102,21 @@ it('the note on a different event comes first, so that a long list does not hide
 
   expect(notes).toMatch(/shop e24 is already processed\. One copy may be a different event.*… and \d+ more/s);
   expect(sectionLinkedIn(notes)).toContain('resend the skipped events');
+});
+
+it("a replay's parked correction is saved, if the old payload has succeeded since", async () => {
+  const h = await aMailer();
+  h.api.fail((to) => (to === 'right@example.com' ? new Permanent('no such address') : new Error('503')));
+  await h.payAs('cus_7', 'e1').then(h.consume);
+  h.release('fixed', { on: { paid: async (_event, work) => work.emit('receipt', { to: 'right@example.com' }) } });
+  await h.run('events replay e1 --reason address --yes').then(() => h.workAll());
+  await h.consume();
+  h.api.recover();
+  await h.pass(30);
+  const { notes } = await h.run('dlq list --queue outbox');
+
+  const saved = await emptyDlq(h, 'dlq list --queue outbox');
+
+  expect([h.api.mailed, saved]).toEqual([['cus_7@example.com'], [{ to: 'right@example.com' }]]);
+  expect(sectionLinkedIn(notes)).toContain('repair');
 });
