@@ -31,15 +31,15 @@ it('quotes the ID, so that a shell reads it as one word', async () => {
   expect((await h.run('dlq list')).notes).toContain("--ids 'shop#e1|other' ");
 });
 
-it.each<[string, Partial<Envelope>]>([
-  ['whose body is in S3', { body: { kind: 'stored', bucket: 'bodies', key: 'a' } }],
-  ['that is a whole batch', { itemIndex: 'all' }],
-])('advises another command for a copy %s', async (_case, changes) => {
+it.each<[string, Partial<Envelope>, string]>([
+  ['whose body is in S3', { body: { kind: 'stored', bucket: 'bodies', key: 'a' } }, '--output'],
+  ['that is a whole batch', { itemIndex: 'all' }, 'dlq redrive --id'],
+])('advises another command for a copy %s', async (_case, changes, command) => {
   const h = await aSpare(changes);
 
   const { notes } = await h.run('dlq list');
 
-  expect(notes).toMatch(/is already processed.*dlq redrive --id/);
+  expect(notes).toMatch(new RegExp(`is already processed.*${command}`));
   expect(notes).not.toMatch(DISCARD_OF_ALL_COPIES);
 });
 

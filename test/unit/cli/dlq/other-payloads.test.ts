@@ -12,23 +12,13 @@ type System = Pick<Awaited<ReturnType<typeof createTestSystem>>, 'run' | 'workAl
 
 const commandsIn = (note: string): readonly string[] => note.match(/(?<=npx oncehook ).+?(?= --stack)/g) ?? [];
 
-/**
- * Lists the DLQ and follows its first note, until the DLQ is empty.
- *
- * @param wasApplied How the operator judges a copy that the note says to check.
- * @returns the saved bodies.
- */
-async function emptyDlq(h: System, list: string, wasApplied = (_body: string, _note: string) => false) {
+/** Lists the DLQ and runs every command of its first note, until the DLQ is empty. Returns the saved bodies. */
+async function emptyDlq(h: System, list: string) {
   for (let round = 0; round < 10; round += 1) {
     const { printed, notes } = await h.run(list);
     if (printed.length === 0) return [...h.files.values()].map((bytes) => JSON.parse(Buffer.from(bytes).toString()));
     const note = notes.split('\n').find((line) => line.includes(' is already ')) ?? expect.fail(notes);
-    let commands = commandsIn(note);
-    if (note.includes('check it with')) {
-      const [check = '', drop = '', ...otherwise] = commands;
-      commands = wasApplied((await h.run(check)).body, note) ? [drop] : otherwise;
-    }
-    for (const command of commands)
+    for (const command of commandsIn(note))
       expect(await h.run(command.startsWith('dlq discard') ? `${command} --yes` : command)).toMatchObject({ code: 0 });
     await h.workAll();
   }
@@ -66,7 +56,12 @@ describe.each([
     expect(await h.stage.items('accounts')).toEqual([{ accountId: 'e1', balance: 5 }]);
   });
 
-  it.each([true, false])('an entry that shares its ID is saved, if the other has its type: %s', async (isSame) => {
+  it.each([
+    [true, 5],
+    [true, 7],
+    [false, 5],
+    [false, 7],
+  ])('an entry that shares its ID is saved (same type: %s, applied: %i)', async (isSame, amount) => {
     const h = await createTestSystem({ isOff });
     const entries = [
       { id: 'e1', type: 'broken', amount: 5 },
@@ -75,19 +70,18 @@ describe.each([
     const provider = hmac({ ...SHOP, batch: '$' });
     const deploy = (handle: Handler) => h.deploySources(defineSources({ batch: { provider, on: { '*': handle } } }));
     deploy(() => Promise.reject(new Permanent('no such plan')));
-    for (const _ of [1, 2]) await h.deliverBatch(entries).then(() => h.workAll());
+    await h.deliverBatch(entries).then(() => h.workAll());
     const applied: number[] = [];
     deploy(async ({ body }) => void applied.push(Object(body).amount));
-    await h.run('dlq redrive --all').then(() => h.workAll());
-    const checked: number[] = [];
+    // History keeps the first entry, so it does not show which one was applied.
+    const { id } = h.queues.messages(DEAD_LETTERS)[amount === 5 ? 0 : 1] ?? expect.fail();
+    await h.run(`dlq redrive --id ${id}`).then(() => h.workAll());
+    const { notes } = await h.run('dlq list');
 
-    const saved = await emptyDlq(h, 'dlq list', (body, note) => {
-      const { amount } = JSON.parse(body)[Number(/is event (\d+)/.exec(note)?.[1]) - 1];
-      checked.push(amount);
-      return applied.includes(amount);
-    });
+    const saved = await emptyDlq(h, 'dlq list');
 
-    expect([applied, checked.sort(), saved]).toEqual([[5], [5, 7, 7], [entries, entries]]);
+    expect([applied, saved]).toEqual([[amount], [entries]]);
+    expect(notes).toContain('check each entry');
   });
 });
 
@@ -101,7 +95,7 @@ it('the note on a different event comes first, so that a long list does not hide
   const { notes } = await h.run('dlq list');
 
   expect(notes).toMatch(/shop e24 is already processed\. One copy may be a different event.*… and \d+ more/s);
-  expect(sectionLinkedIn(notes)).toContain('resend the skipped events');
+  expect(sectionLinkedIn(notes)).toContain('saved from the DLQ');
 });
 
 it("a replay's parked correction is saved, if the old payload has succeeded since", async () => {
