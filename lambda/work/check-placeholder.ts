@@ -44,5 +44,7 @@ export async function checkPlaceholder(
   if (row === undefined || envelope.types.includes(row.type)) return PROCEED;
   // The message that replaces a failed redrive has no `parked`, but its lineage began when that redrive was sent.
   const isRedrive = row.redrivenAt !== undefined && row.redrivenAt === lineage?.since;
-  return isRedrive ? PROCEED : { kind: 'drop', isFinished: isFinished(row) };
+  // An earlier release let a placeholder take over the row of discarded content, which has no message left.
+  const hasTakenOver = row.discard?.isCurrent === false && row.bodyHash === opened.event.bodyHash;
+  return isRedrive || hasTakenOver ? PROCEED : { kind: 'drop', isFinished: isFinished(row) };
 }

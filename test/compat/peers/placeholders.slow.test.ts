@@ -159,6 +159,26 @@ describe.each(['inline', 'queued'])('processed %s', (process) => {
     },
   );
 
+  it("a placeholder that took over a discarded text's row on 0.20.0 keeps its retries", async () => {
+    const h = await twoReleases({ process, retryFor: HOUR });
+    await h.take([
+      { type: 'text', failure: 'parked' },
+      { post: [TEXT], by: 'older' },
+      { work: 0, by: 'older' },
+    ]);
+    await h.run('dlq discard --source whatsapp --reason spam --yes');
+    await h.take([
+      { type: 'unsupported', failure: 'failed' },
+      { post: [PLACEHOLDER], by: 'older' },
+      { work: 0, by: 'older' },
+    ]);
+    expect([await h.rows(), h.parked()]).toMatchObject([[{ type: 'messages.text', status: 'failed' }], []]);
+
+    await h.take(RECOVERY);
+
+    expect([await h.commits(), await h.rows()]).toMatchObject([{ unsupported: 1 }, [{ status: 'processed' }]]);
+  });
+
   it('0.20.0 applies a placeholder that was waiting at the time of a rollback', async () => {
     const h = await twoReleases({ process });
 
