@@ -43,8 +43,14 @@ export async function checkPlaceholder(
   const row = await deps.readRow(opened.event.key);
   if (row === undefined || envelope.types.includes(row.type)) return PROCEED;
   // The message that replaces a failed redrive has no `parked`, but its lineage began when that redrive was sent.
-  const isRedrive = row.redrivenAt !== undefined && row.redrivenAt === lineage?.since;
-  // An earlier release let a placeholder take over the row of discarded content, which has no message left.
-  const hasTakenOver = row.discard?.isCurrent === false && row.bodyHash === opened.event.bodyHash;
-  return isRedrive || hasTakenOver ? PROCEED : { kind: 'drop', isFinished: isFinished(row) };
+  if (row.redrivenAt !== undefined && row.redrivenAt === lineage?.since) return PROCEED;
+  // An earlier release let a placeholder take over the row of discarded content, which has no message left. The hash
+  // shows that only if the content is not in the same delivery.
+  if (row.discard?.isCurrent === false && row.bodyHash === opened.event.bodyHash) {
+    const delivery = await deps.open(source, { ...envelope, itemIndex: 'all' });
+    const events =
+      delivery.kind === 'identified' ? delivery.items.flatMap((item) => (item.kind === 'event' ? item.event : [])) : [];
+    if (!events.some((event) => event.key === row.key && !isPlaceholder(source, event))) return PROCEED;
+  }
+  return { kind: 'drop', isFinished: isFinished(row) };
 }
