@@ -81,5 +81,6 @@ function mayHaveEarlierId({ eventId, idRule }: InboxRow, source: Source | undefi
   if (source.history === false) return false;
   const { provider } = source;
   if (idRule === ID_RULE) return provider.unnamed === 'position';
-  return hasChangedRules(provider) || hasPlaceholder(eventId);
+  // A deployment's snapshot does not show that a preset has a longer ID.
+  return hasChangedRules(provider) || hasPlaceholder(eventId) || provider.name === 'linear';
 }
