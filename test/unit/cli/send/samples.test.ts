@@ -28,6 +28,18 @@ describe('a sample event for oncehook send', () => {
     expect(JSON.parse(Buffer.from(body).toString())).toMatchObject({ api_version: dated });
   });
 
+  it.each([
+    ['Project.update', undefined, 2],
+    ['Project.update', ({ id }: { id: string }) => id, 1],
+    ['Issue.update', undefined, 1],
+  ])("of Linear's %s names the ID that the receiver gives it (own id: %s)", async (type, id, times) => {
+    const source = requireSignable({ ...sourceOf(linear()), id });
+
+    const { eventId } = await prepareDelivery({ source, type, id: 'r-1', file: undefined, now: NOW, uuid: 'a' });
+
+    expect(eventId).toBe(`update|${type.split('.')[0]}|r-1${`|${new Date(NOW).toISOString()}`.repeat(times)}`);
+  });
+
   it('is found by preset name in a CommonJS bundle, as in the published package', async () => {
     const { outputFiles } = await build({
       entryPoints: ['cli/send/samples-of.ts'],
