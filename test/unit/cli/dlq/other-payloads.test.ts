@@ -5,7 +5,7 @@ import { sectionLinkedIn } from '../../../support/docs/linked-advice.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
 import { credit } from '../../../support/history/a-bad-release.ts';
 import { aMailer } from '../../../support/history/a-mailer.ts';
-import { createTestSystem } from '../../../support/history/test-system.ts';
+import { createTestSystem, noise } from '../../../support/history/test-system.ts';
 import { DEAD_LETTERS } from '../../../support/receiver.ts';
 
 type System = Pick<Awaited<ReturnType<typeof createTestSystem>>, 'run' | 'workAll' | 'files'>;
@@ -85,6 +85,22 @@ describe.each([
   });
 });
 
+it.each<[string, (h: Awaited<ReturnType<typeof createTestSystem>>, n: number) => Promise<unknown>]>([
+  ['has another body', (h, n) => h.deliver('e1', 'broken', { n })],
+  ['could not be compared, because it is an entry of a batch', (h) => h.deliverBatch([{ id: 'e1', type: 'broken' }])],
+  ['could not be compared, because its body is in S3', (h) => h.deliver('e1', 'broken', { text: noise(1_500_000) })],
+])('the note says that a copy %s', async (reason, deliver) => {
+  const h = await createTestSystem();
+  for (const n of [1, 2]) await deliver(h, n).then(() => h.workAll());
+  h.deploy('broken');
+  await h.run('dlq redrive --all').then(() => h.workAll());
+
+  const { notes } = await h.run('dlq list');
+
+  expect(notes).toContain(`is already processed. One copy ${reason}`);
+  expect(commandsIn(notes)).toEqual([expect.stringMatching(/^dlq show /), expect.stringMatching(/--reason saved$/)]);
+});
+
 it('the note on a different event comes first, so that a long list does not hide it', async () => {
   const h = await createTestSystem();
   const ids = Array.from({ length: 25 }, (_, n) => `e${n}`);
@@ -94,7 +110,7 @@ it('the note on a different event comes first, so that a long list does not hide
 
   const { notes } = await h.run('dlq list');
 
-  expect(notes).toMatch(/shop e24 is already processed\. One copy may be a different event.*… and \d+ more/s);
+  expect(notes).toMatch(/shop e24 is already processed\. One copy has another body.*… and \d+ more/s);
   expect(sectionLinkedIn(notes)).toContain('saved from the DLQ');
 });
 
