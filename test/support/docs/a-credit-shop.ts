@@ -30,8 +30,8 @@ export async function sendReceipt(event: { readonly body: unknown }, work: Pick<
 }
 
 /** The receiver, worker, consumer and CLI, with the source `stripe`. An event's ID is its buyer, or `buyer-twin`. */
-export async function aCheckout(consumer: Consumer) {
-  const m = await aMailer({ consumer });
+export async function aCheckout(consumer: Consumer, options?: { readonly effects: boolean }) {
+  const m = await aMailer({ consumer, ...options });
   function attempt(line: string) {
     m.clock.advance(1000);
     const words = line.replaceAll(/npx oncehook | --stack \S+/g, '').match(/'[^']*'|\S+/g) ?? [];

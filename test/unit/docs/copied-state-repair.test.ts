@@ -3,8 +3,9 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { defineSources, type EventRule, hours, stripe } from '../../../lambda/oncehook.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
 import { aCheckout } from '../../support/docs/a-credit-shop.ts';
-import { blocksOf, codeOf, commandWith } from '../../support/docs/pages.ts';
+import { blocksOf, codeOf, commandWith, sectionOf } from '../../support/docs/pages.ts';
 import { runSample } from '../../support/docs/run-sample.ts';
+import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { loadModule, loadSample } from './load-sample.ts';
 
 const PAGE = 'docs/operations/repair.md';
@@ -18,7 +19,10 @@ const { repairs } = runSample(
 );
 const [type = 'changed'] = Object.keys(repairs?.[NAME] ?? {});
 
-const REPLAY = commandWith(PAGE, 'replay --source').replace(/stripe --type \S+/, `shop --type ${type}`);
+const SECTION = sectionOf(PAGE, 'Correct another system');
+const COMMANDS = SECTION.match(/(?<=^ *)npx oncehook .+/gm) ?? [];
+const REPLAY = commandWith(PAGE, 'replay --source shop');
+const REPAIR = commandWith(PAGE, `repair ${NAME}`);
 
 /** The bad release stores the opposite of each membership. */
 const inverted: EventRule<{ isMember: boolean }> = {
@@ -27,9 +31,11 @@ const inverted: EventRule<{ isMember: boolean }> = {
     membershipUpdated.handle({ ...event, body: { ...event.body, isMember: !event.body.isMember } }, work),
 };
 
-const sourcesWith = (rule: typeof inverted) =>
+const sourcesWith = (rule: typeof inverted, moreRepairs = {}) =>
   defineSources(
-    { shop: { provider: stripe(), retryFor: hours(20), on: { [type]: rule }, repairs } },
+    {
+      shop: { provider: stripe(), retryFor: hours(20), on: { [type]: rule }, repairs: { ...repairs, ...moreRepairs } },
+    },
     { strictLevel: 2 },
   );
 
@@ -56,9 +62,10 @@ beforeEach(() => {
 
 /** The shop after its fix was deployed. Only `ann` should have the role, but only `bob` and `cy` have it. */
 async function aFixedShop() {
-  const m = await aCheckout(consumer);
+  const m = await aCheckout(consumer, { effects: true });
   const now = () => new Date(m.clock.now()).toISOString();
   const start = now();
+  const withTimes = (command: string) => command.replace('START', start).replace('AFTER_REPLAY', now());
   async function send(...bodies: readonly object[]): Promise<void> {
     m.clock.advance(1000);
     for (const body of bodies) await m.sendSigned('shop', { body: JSON.stringify(body) });
@@ -80,14 +87,16 @@ async function aFixedShop() {
     const operator = m.operate();
     // A replay of ordered events reads their rules from the project.
     Object.assign(operator.context, { loadSources: async () => fixed });
-    return { code: await operator.run(...words, '--yes'), notes: operator.noted.join('\n') };
+    const code = await operator.run(...words, ...(words[1] === 'list' ? [] : ['--yes']));
+    return { code, printed: operator.printed, notes: operator.noted.join('\n') };
   }
   return {
     ...m,
     send,
+    run: (command: string) => run(withTimes(command)),
     /** Runs a command until its work has finished, and returns what its last run said. */
     async finish(command: string) {
-      const line = command.replace('START', start).replace('AFTER_REPLAY', now());
+      const line = withTimes(command);
       await run(line);
       await m.settle();
       return run(line);
@@ -108,7 +117,7 @@ it('a replay alone corrects the table, and leaves the other system wrong', async
 it("the page's replay and repair correct the other system, and a second run changes nothing", async () => {
   const m = await aFixedShop();
   async function followPage(): Promise<void> {
-    for (const line of [REPLAY, commandWith(PAGE, `repair ${NAME}`)]) {
+    for (const line of COMMANDS.slice(0, 2)) {
       const { code, notes } = await m.finish(line);
       expect(code, notes).toBe(0);
       expect(notes).toContain(' 0 unfinished, 0 not checked');
@@ -125,12 +134,63 @@ it("the page's replay and repair correct the other system, and a second run chan
   expect([m.parked(), m.inQueue('outbox'), m.inQueue('outboxDlq')]).toEqual([[], [], []]);
 });
 
+it("the page's repair gives the two warnings that the page expects", async () => {
+  const m = await aFixedShop();
+  const environment = await m.inspection.workEnvironment();
+  m.inspection.workEnvironment = async () => ({
+    ...environment,
+    ONCEHOOK_HISTORY: JSON.stringify({ ...HISTORY_CONFIG, effects: true }),
+  });
+  await m.finish(REPLAY);
+
+  const { notes } = await m.run(REPAIR);
+
+  expect(notes.match(/Warning: .*/g)).toEqual([
+    expect.stringContaining('changes events that are correct'),
+    expect.stringContaining('twins'),
+  ]);
+});
+
+it.each(['newest', 'oldest'])(
+  "the page's way out corrects both systems if the repair ran first (%s event first)",
+  async (first) => {
+    const m = await aFixedShop();
+    await m.finish(REPAIR);
+    expect((await m.finish(REPLAY)).notes).toContain(/reports `(.+?)`/.exec(SECTION)?.[1]);
+    expect([await m.storedMembers(), [...chat.members]]).toEqual([
+      ['bob', 'cy'],
+      ['bob', 'cy'],
+    ]);
+    const newName = /new name, such as `(.+?)`/.exec(SECTION)?.[1] ?? expect.fail();
+
+    async function followWayOut(): Promise<void> {
+      const { printed } = await m.run(`${commandWith(PAGE, 'list --source shop')} --json`);
+      const ids: string[] = printed.map((line) => JSON.parse(line).eventId);
+      for (const id of first === 'newest' ? ids : ids.toReversed()) {
+        const { code, notes } = await m.run(commandWith(PAGE, 'replay shop').replace('EVENT_ID', id));
+        expect(code, notes).toBe(0);
+      }
+      await m.settle();
+      m.deploySources(sourcesWith(membershipUpdated, { [newName]: repairs[NAME] }));
+      const { code, notes } = await m.finish(REPAIR.replace(NAME, newName));
+      // Only the event that a newer one had overwritten is left, as the page says.
+      expect([code, notes.match(/^Not checked: .*/gm)], notes).toEqual([2, ['Not checked: shop bob-1']]);
+      await m.settle();
+    }
+
+    for (const _time of [1, 2]) {
+      await followWayOut();
+      expect([await m.storedMembers(), [...chat.members], m.parked()]).toEqual([['ann'], ['ann'], []]);
+    }
+  },
+);
+
 it("the page's repair sends the newest state if events arrive after the replay", async () => {
   const m = await aFixedShop();
   await m.finish(REPLAY);
   await m.send(membership('ann', 2, false), membership('bob', 3, true), membership('cy', 0, true));
 
-  await m.finish(commandWith(PAGE, `repair ${NAME}`));
+  await m.finish(REPAIR);
 
   expect([await m.storedMembers(), [...chat.members]]).toEqual([['bob'], ['bob']]);
 });
