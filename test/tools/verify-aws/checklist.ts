@@ -5,6 +5,7 @@ import type { EndpointKind } from './account.ts';
 export const CHECKS = [
   'deployment',
   'wrong signature',
+  'compressed delivery',
   'concurrent duplicates',
   'killed handler',
   'timed-out handler',

@@ -1,4 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
 import { OUTCOME_HEADER } from '../../../lambda/contract.ts';
 import { ensure } from './checklist.ts';
 import type { Credit } from './project/webhooks.ts';
@@ -8,6 +9,8 @@ export interface TestEvent extends Credit {
   readonly id: string;
   /** Selects the handler. */
   readonly type: 'credit' | 'kill' | 'timeout' | 'hang' | 'park' | 'emit' | 'publish';
+  /** The signature then covers the compressed bytes. */
+  readonly isGzipped?: boolean;
 }
 
 export interface Reply {
@@ -75,10 +78,16 @@ export function createProvider(waits: Waits, signal: AbortSignal): Provider {
 }
 
 async function send(url: string, event: TestEvent, secret: string, signal: AbortSignal): Promise<Reply> {
-  const body = JSON.stringify({ ...event, livemode: false });
+  const { isGzipped = false, ...fields } = event;
+  const json = JSON.stringify({ ...fields, livemode: false });
+  const body = isGzipped ? gzipSync(json) : json;
   const time = Math.floor(Date.now() / 1000);
-  const signature = createHmac('sha256', secret).update(`${time}.${body}`).digest('hex');
-  const headers = { 'content-type': 'application/json', 'stripe-signature': `t=${time},v1=${signature}` };
+  const signature = createHmac('sha256', secret).update(`${time}.`).update(body).digest('hex');
+  const headers = {
+    'content-type': 'application/json',
+    'stripe-signature': `t=${time},v1=${signature}`,
+    ...(isGzipped && { 'content-encoding': 'gzip' }),
+  };
   const response = await fetch(url, { method: 'POST', headers, body, signal });
   await response.arrayBuffer();
   return { status: response.status, outcome: response.headers.get(OUTCOME_HEADER) ?? undefined };

@@ -55,6 +55,7 @@ describe('in a bootstrapped account', () => {
     expect(output).toContain('The CLI runs with only the policies for operators.');
     expect(output).toContain('Copying a payload to a readable attribute is allowed, and reveals the payload.');
     expect(output).toMatch(/^warn {2}alarm notifications: /m);
+    expect(output).toContain('compressed delivery: A gzipped JSON body ');
     expect(output).not.toContain('Access denied');
     expect(checksThat('not checked')).toEqual([
       'dedup hits in CloudWatch',
@@ -66,7 +67,7 @@ describe('in a bootstrapped account', () => {
     expect(output).toMatch(
       /transaction conflicts: Of 50 .* [1-9]\d* committed .* Of 10 .* [1-9]\d* committed .* An emulator's result proves nothing/,
     );
-    expect(checksThat('pass')).toHaveLength(22);
+    expect(checksThat('pass')).toHaveLength(23);
     expect(readFileSync(report, 'utf8')).toMatch(/^# Oncehook \S+ on MiniStack, not on AWS\n/);
     expect(readFileSync(report, 'utf8')).not.toMatch(/111122223333|arn:|whsec_|:\/\/|## Errors/);
     expect(await inventory(place.environment)).toEqual(before);
