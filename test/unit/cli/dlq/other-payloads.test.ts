@@ -98,7 +98,10 @@ it.each<[string, (h: Awaited<ReturnType<typeof createTestSystem>>, n: number) =>
   const { notes } = await h.run('dlq list');
 
   expect(notes).toContain(`is already processed. One copy ${reason}`);
-  expect(commandsIn(notes)).toEqual([expect.stringMatching(/^dlq show /), expect.stringMatching(/--reason saved$/)]);
+  expect(commandsIn(notes)).toEqual([
+    expect.stringMatching(/^dlq show .* --output \.oncehook\//),
+    expect.stringMatching(/--reason saved$/),
+  ]);
 });
 
 it('the note on a different event comes first, so that a long list does not hide it', async () => {
