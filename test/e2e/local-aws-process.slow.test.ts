@@ -1,97 +1,23 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startGuardian } from '../../packages/local/base/guardian.ts';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { listenOnLoopback } from '../../packages/local/base/loopback-server.ts';
 import type { LocalState } from '../../packages/local/emulator/state-file.ts';
-import { TEST_APP } from '../support/app/paths.ts';
 import { childrenOf, type ProcessRow, remainingOf } from '../support/process-list.ts';
 import { send, standardDelivery, stripeDelivery } from '../support/providers/official-senders.ts';
 import { type Gate, startGate } from './gate.ts';
-
-const PROJECT_ROOT = resolve(import.meta.dirname, '../..');
-/** A CDK app with an entry module that the test supplies. */
-const VARIANT = join(PROJECT_ROOT, 'test/support/variant');
+import { aWorkplace, endOf, pressCtrlC, type Runner, VARIANT, type Workplace } from './runner.ts';
 
 let folder: string;
 let stateFile: string;
-const runners: ChildProcess[] = [];
+let startRunner: Workplace['startRunner'];
+let readState: Workplace['readState'];
 
-// The guardian process stops the runners if the test run is interrupted. Each runner has its own process group, as in a
-// terminal, so Ctrl-C would not reach it.
-const guardian = startGuardian();
-afterAll(() => guardian.stop());
-
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'oncehook-test-'));
-  stateFile = join(folder, 'local.json');
+beforeEach(() => {
+  ({ folder, stateFile, startRunner, readState } = aWorkplace());
 });
-
-afterEach(async () => {
-  for (const runner of runners.splice(0)) runner.kill('SIGKILL');
-  await rm(folder, { recursive: true, force: true });
-});
-
-interface Runner {
-  readonly child: ChildProcess;
-  /** Everything printed so far. */
-  printed(): string;
-  /** Resolves when `text` has been printed; rejects when the process ends without it. */
-  until(text: string): Promise<void>;
-}
-
-/** Runs what `npm start` runs. */
-function startRunner(
-  args: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
-  cwd = TEST_APP,
-): Runner {
-  const child = spawn(process.execPath, [join(PROJECT_ROOT, 'packages/local/main.ts'), ...args], {
-    cwd,
-    detached: true,
-    env: { ...process.env, ONCEHOOK_STATE_FILE: stateFile, TMPDIR: folder, ...environment },
-  });
-  guardian.guard(child);
-  runners.push(child);
-  let output = '';
-  const listeners = new Set<() => void>();
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk) => {
-      output += chunk;
-      for (const listener of listeners) listener();
-    });
-  }
-  return {
-    child,
-    printed: () => output,
-    until: (text) =>
-      new Promise((resolve, reject) => {
-        const look = () => {
-          if (output.includes(text)) resolve();
-        };
-        listeners.add(look);
-        child.once('exit', () => reject(new Error(`the process exited after printing: ${output}`)));
-        look();
-      }),
-  };
-}
-
-/** Signals the runner's whole process group, as the terminal does. */
-function pressCtrlC({ child }: Runner): void {
-  process.kill(-(child.pid ?? Number.NaN), 'SIGINT');
-}
-
-async function endOf({ child }: Runner): Promise<number | null> {
-  if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
-  return child.exitCode;
-}
-
-const readState = (): LocalState => JSON.parse(readFileSync(stateFile, 'utf8'));
 
 /** Sends one event twice, which also starts a function instance. */
 async function sendTwice({ apiUrl, secrets }: LocalState, id: string): Promise<readonly (string | undefined)[]> {
