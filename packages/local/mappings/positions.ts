@@ -1,5 +1,6 @@
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { DATA_VERSION, damagedFile, readDataFile, requireVersion } from '../base/data-format.ts';
+import { replaceFile } from '../base/write-file.ts';
 import type { ShardPosition } from './stream-source.ts';
 
 /** A mapping's checkpoint in each shard. */
@@ -23,8 +24,7 @@ export function openPositions(file: string | undefined): (logicalId: string) => 
       kept.set(`${logicalId} ${shardId}`, position);
       if (file === undefined) return;
       // The format version is stored as an extra entry in the list of positions, so earlier releases ignore it.
-      writeFileSync(`${file}.new`, JSON.stringify([['v', DATA_VERSION], ...kept]), { mode: 0o600 });
-      renameSync(`${file}.new`, file);
+      replaceFile(file, JSON.stringify([['v', DATA_VERSION], ...kept]));
     },
   });
 }

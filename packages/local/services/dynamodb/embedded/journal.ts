@@ -1,5 +1,6 @@
-import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { DATA_VERSION, damagedFile, requireVersion } from '../../../base/data-format.ts';
+import { replaceFile } from '../../../base/write-file.ts';
 import { writeJson } from '../../../gateway/protocols/json-response.ts';
 import type { Item } from './attribute-value.ts';
 import { readJson } from './read-json.ts';
@@ -68,8 +69,7 @@ export const appendToJournal = (file: string, entries: readonly Entry[]): void =
 
 /** Replaces the journal atomically. */
 export function rewriteJournal(file: string, { entries, hasImported }: Journal): void {
-  writeFileSync(`${file}.new`, textOf([{ ...HEADER, hasImported }, ...entries]), { mode: 0o600 });
-  renameSync(`${file}.new`, file);
+  replaceFile(file, textOf([{ ...HEADER, hasImported }, ...entries]));
 }
 
 const textOf = (entries: readonly Line[]): string => entries.map((entry) => `${writeJson(entry)}\n`).join('');
