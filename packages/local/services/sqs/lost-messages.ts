@@ -4,5 +4,5 @@ export function describeLostMessages(counts: Readonly<Record<string, number>>): 
   if (queues.length === 0) return undefined;
   const total = queues.reduce((sum, [, count]) => sum + count, 0);
   const where = queues.map(([name, count]) => `${count} in ${name}`).join(', ');
-  return `${total} ${total === 1 ? 'message is' : 'messages are'} discarded, because local queues are not persisted: ${where}`;
+  return `${total} ${total === 1 ? 'message is' : 'messages are'} discarded, because local queues are kept only with --data: ${where}`;
 }

@@ -119,7 +119,7 @@ describe('the shutdown warning about discarded messages', () => {
   it('lists the count for each queue, and is omitted when there are none', () => {
     expect(describeLostMessages({})).toBeUndefined();
     expect(describeLostMessages({ outbox: 1 })).toBe(
-      '1 message is discarded, because local queues are not persisted: 1 in outbox',
+      '1 message is discarded, because local queues are kept only with --data: 1 in outbox',
     );
     expect(describeLostMessages({ outbox: 2, dead: 1 })).toContain('3 messages are discarded');
   });
