@@ -2,9 +2,10 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DynamoDB } from '@aws-sdk/client-dynamodb';
+import { DynamoDB, paginateScan } from '@aws-sdk/client-dynamodb';
+import { SQS } from '@aws-sdk/client-sqs';
 import { unmarshall } from '@aws-sdk/util-dynamodb';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalState } from '../../packages/local/emulator/state-file.ts';
 import { runCli } from '../support/cli/cli-process.ts';
 import { send, standardDelivery } from '../support/providers/official-senders.ts';
@@ -45,16 +46,21 @@ function aShop() {
   const [data, entry] = [join(folder, 'data'), join(folder, 'webhooks.ts')];
   writeFileSync(entry, SOURCES);
   const context = [`variant:entry=${entry}`, ...SETTINGS].flatMap((setting) => ['-c', setting]);
-  const launch = (args: readonly string[] = [], environment = {}): Runner =>
-    startRunner(['--port', '0', '--no-console', '--data', data, ...context, ...args], environment, VARIANT);
+  const launch = (args: readonly string[] = [], environment = {}, maxFileBytes?: number): Runner =>
+    startRunner(
+      ['--port', '0', '--no-console', '--data', data, ...context, ...args],
+      environment,
+      VARIANT,
+      maxFileBytes,
+    );
 
   return {
     folder,
     data,
     launch,
     readState,
-    async start(args: readonly string[] = []): Promise<Runner> {
-      const runner = launch(args);
+    async start(args: readonly string[] = [], maxFileBytes?: number): Promise<Runner> {
+      const runner = launch(args, {}, maxFileBytes);
       await runner.until('Press Ctrl-C to stop.');
       return runner;
     },
@@ -149,4 +155,49 @@ it('refuses a second emulator, and the first keeps working', async () => {
   await expect.poll(second.printed).toContain(`oncehook: another emulator is using ${shop.data}. Stop it, or choose`);
   await shop.deliver('queued', 'afterward');
   await expect.poll(shop.accounts).toEqual(onceEach(['afterward']));
+});
+
+describe('when the disk refuses a write', () => {
+  /** More than any bundle needs. */
+  const MAX_FILE_BYTES = 16 * 2 ** 20;
+  /** With three of these in each transaction, the limit falls inside a transaction, after a whole item. */
+  const filler = 'a'.repeat(380_000);
+
+  /** Writes until a request fails, and returns how many were acknowledged. */
+  async function fill(write: (n: number) => Promise<unknown>): Promise<number> {
+    for (let n = 0; n < 200; n += 1) if ((await write(n).catch(() => 'failed')) === 'failed') return n;
+    throw new Error('the limit was not reached');
+  }
+
+  it('exits, and keeps each acknowledged transaction and no part of another', async () => {
+    const shop = aShop();
+    const full = await shop.start([], MAX_FILE_BYTES);
+    const TableName = shop.readState().tables['accounts'];
+    const open = () => new DynamoDB(accessTo('dynamodb', shop.readState()));
+    const put = (id: string) => ({ Put: { TableName, Item: { accountId: { S: id }, filler: { S: filler } } } });
+
+    const saved = await fill((n) => open().transactWriteItems({ TransactItems: [`${n}a`, `${n}b`, `${n}c`].map(put) }));
+
+    expect(await endOf(full)).toBe(1);
+    await expect.poll(full.printed).toContain(`oncehook: cannot write ${join(shop.data, 'dynamodb.jsonl')}: EFBIG`);
+    await shop.start();
+    let count = 0;
+    for await (const { Count = 0 } of paginateScan({ client: open() }, { TableName, Select: 'COUNT' })) count += Count;
+    expect(count).toBe(3 * saved);
+  });
+
+  it('exits, and keeps each acknowledged message', async () => {
+    const shop = aShop();
+    const full = await shop.start([], MAX_FILE_BYTES);
+    const open = () => new SQS(accessTo('sqs', shop.readState()));
+    const dlq = () => ({ QueueUrl: shop.readState().queues['eventsDlq'] });
+
+    const saved = await fill(() => open().sendMessage({ ...dlq(), MessageBody: filler }));
+
+    expect(await endOf(full)).toBe(1);
+    await expect.poll(full.printed).toContain(`oncehook: cannot write ${join(shop.data, 'fauxqs.db')}: `);
+    await shop.start();
+    const { Attributes } = await open().getQueueAttributes({ ...dlq(), AttributeNames: ['All'] });
+    expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: String(saved) });
+  });
 });

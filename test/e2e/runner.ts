@@ -25,8 +25,17 @@ export interface Workplace {
   /** Also the runners' temporary folder. */
   readonly folder: string;
   readonly stateFile: string;
-  /** Runs what `npm start` runs. */
-  startRunner(args: readonly string[], environment?: Readonly<Record<string, string>>, cwd?: string): Runner;
+  /**
+   * Runs what `npm start` runs.
+   *
+   * @param maxFileBytes A write that makes a file larger is cut short and fails, as on a full disk.
+   */
+  startRunner(
+    args: readonly string[],
+    environment?: Readonly<Record<string, string>>,
+    cwd?: string,
+    maxFileBytes?: number,
+  ): Runner;
   readState(): LocalState;
 }
 
@@ -45,8 +54,10 @@ export function aWorkplace(): Workplace {
   return {
     folder,
     stateFile,
-    startRunner(args, environment = {}, cwd = TEST_APP) {
-      const child = spawn(process.execPath, [join(PROJECT_ROOT, 'packages/local/main.ts'), ...args], {
+    startRunner(args, environment = {}, cwd = TEST_APP, maxFileBytes) {
+      const limit = maxFileBytes === undefined ? '' : `ulimit -f ${maxFileBytes / 512} &&`;
+      const command = [process.execPath, join(PROJECT_ROOT, 'packages/local/main.ts'), ...args];
+      const child = spawn('/bin/sh', ['-c', `${limit} exec "$@"`, 'sh', ...command], {
         cwd,
         detached: true,
         env: { ...process.env, ONCEHOOK_STATE_FILE: stateFile, TMPDIR: folder, ...environment },

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { DATA_VERSION, damagedFile, requireVersion } from '../../../base/data-format.ts';
 import { replaceFile } from '../../../base/write-file.ts';
 import { writeJson } from '../../../gateway/protocols/json-response.ts';
@@ -64,8 +64,16 @@ function parseLine(text: string): Line | undefined {
 }
 
 /** Appends all entries of one request in a single write, so that killing the process cannot split them. */
-export const appendToJournal = (file: string, entries: readonly Entry[]): void =>
-  appendFileSync(file, textOf(entries), { mode: 0o600 });
+export function appendToJournal(file: string, entries: readonly Entry[]): void {
+  const { size } = statSync(file);
+  try {
+    appendFileSync(file, textOf(entries));
+  } catch (error) {
+    // A full disk can take the first entries of a transaction, and refuse the rest.
+    truncateSync(file, size);
+    throw error;
+  }
+}
 
 /** Replaces the journal atomically. */
 export function rewriteJournal(file: string, { entries, hasImported }: Journal): void {

@@ -1,4 +1,5 @@
 import { memberAt } from '../../../../../lambda/core/unknown-value.ts';
+import { writing } from '../../../base/write-file.ts';
 import { appendToJournal, compact, type Entry, readJournal, rewriteJournal } from './journal.ts';
 import { createStore, type Store } from './store.ts';
 import { RETENTION_MS } from './stream.ts';
@@ -47,7 +48,7 @@ export function openPersistentStore(
   written = [];
 
   function save(): void {
-    if (written.length > 0) appendToJournal(file, written);
+    if (written.length > 0) writing(file, () => appendToJournal(file, written));
     written = [];
   }
 
