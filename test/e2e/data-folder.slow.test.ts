@@ -1,7 +1,7 @@
 /** The `--data` folder of a real emulator process. */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { DynamoDB, paginateScan } from '@aws-sdk/client-dynamodb';
 import { SQS } from '@aws-sdk/client-sqs';
 import { unmarshall } from '@aws-sdk/util-dynamodb';
@@ -143,6 +143,19 @@ it('keeps a waiting event when it is stopped, and does not report it as discarde
 
   expect(stopped.printed()).not.toContain('discarded');
   await expect.poll(shop.accounts).toEqual(onceEach(['event-waits']));
+});
+
+it('warns about the messages that a change of outboxFifo leaves in the old queue', async () => {
+  const shop = aShop();
+  const stopped = await shop.start();
+  const QueueUrl = shop.readState().queues['outboxDlq'] ?? '';
+  await new SQS(accessTo('sqs', shop.readState())).sendMessage({ QueueUrl, MessageBody: 'parked' });
+  pressCtrlC(stopped);
+  await endOf(stopped);
+
+  const changed = await shop.start(['-c', 'outboxFifo=true']);
+
+  expect(changed.printed()).toContain(`messages remain in ${basename(QueueUrl)}, which this stack does not have.`);
 });
 
 it('refuses a second emulator, and the first keeps working', async () => {
