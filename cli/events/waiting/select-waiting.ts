@@ -57,7 +57,7 @@ export function obstacleOf(event: KnownEvent): string | undefined {
   if (event.inbox?.row.source === OUTBOX_SOURCE) return 'it is an outbox message. Name its event, and add --messages';
   if (status === 'parked') return `it is parked. To retry it, use: ${suggestRedrive(summaryOf(event))}`;
   if (status === 'claimed') return 'an attempt is running, or it timed out or crashed and awaits a retry or a resend';
-  if (status === 'queued') return 'it is queued for an attempt';
+  if (status === 'queued') return 'it was queued, and its attempt has not started';
   if (status !== 'failed') return `it is not waiting; its status is ${status}`;
   if (event.record?.itemIndex === 'all') return 'it is a whole batch';
   return event.record?.bodyHash === undefined || event.record.erased !== undefined
@@ -79,5 +79,7 @@ export async function noteUnparkable(
   for await (const { events } of searchHistory(services, filter))
     count += events.filter((event) => UNPARKABLE.includes(statusOf(event))).length;
   if (count > 0)
-    terminal.note(`Not stopped: ${countOf(count)} in the queue or running. An event can be parked once it has failed.`);
+    terminal.note(
+      `Not stopped: ${countOf(count)} running or not yet started. An event can be parked once it has failed.`,
+    );
 }

@@ -11,6 +11,8 @@ import { Card } from './layout.tsx';
 import { Loaded } from './states.tsx';
 import { Time } from './values.tsx';
 
+const UNCHECKED = 'The tables show these as waiting. Whether each is still in its queue was not checked.';
+
 /**
  * Shows the events and messages that are currently waiting. The charts cannot, because backoff reduces the number of
  * failed attempts during an outage.
@@ -29,6 +31,7 @@ export function Waiting({ refreshMs }: { readonly refreshMs: number }): VNode {
                   <a href={href('events', { messageStatus: 'failed' })}>View their events</a>
                 </Wait>
               </ul>
+              <p class="card-foot muted">{UNCHECKED}</p>
             </Card>
           )}
         </>
@@ -81,7 +84,7 @@ function WaitingEvents({ sources, isCapped, queuedMessages, slots = [] }: Backlo
           </li>
         ))}
       </ul>
-      {queue !== undefined && <p class="card-foot muted">{queue}</p>}
+      <p class="card-foot muted">{queue ?? UNCHECKED}</p>
     </Card>
   );
 }

@@ -192,10 +192,12 @@ it('doctor counts queued events before their first attempt, but not duplicates, 
   await h.workAll();
   for (const id of ['done', 'e1', 'e1', 'e2']) await h.deliver(id, 'paid', {}, 'queued');
   const finding = async () => (await h.json('doctor --no-probes')).find(({ check }) => check === 'events of queued');
+  const waiting = (age: string) =>
+    `2 events waiting, the oldest for ${age} (according to the tables; the events queue was not checked)`;
 
-  expect(await finding()).toMatchObject({ verdict: 'ok', detail: '2 events waiting, the oldest for 2 seconds' });
+  expect(await finding()).toMatchObject({ verdict: 'ok', detail: waiting('2 seconds') });
   h.clock.advance(15 * MINUTE);
-  expect(await finding()).toMatchObject({ verdict: 'warn', detail: '2 events waiting, the oldest for 15 minutes' });
+  expect(await finding()).toMatchObject({ verdict: 'warn', detail: waiting('15 minutes') });
 });
 
 describe.each([
