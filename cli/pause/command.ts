@@ -47,6 +47,7 @@ async function pause(options: PauseOptions, context: Context): Promise<ExitCode>
   if (unheld !== undefined) terminal.note(`warning: ${unheld}`);
 
   const running = await pauseWorker(deployment, clock, decision);
+  if (deployment.isLocal) terminal.note('warning: Restarting the emulator ends the pause, even with --data.');
   const stillRunning = `Attempts that have started can run for up to ${running / 1000} seconds.`;
   if (options.wait && running > 0) {
     terminal.note(`The worker is stopped. ${stillRunning} Waiting for them; Ctrl-C leaves the worker paused.`);

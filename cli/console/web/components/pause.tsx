@@ -47,7 +47,8 @@ export function PauseBar({ session, children }: PauseProps): VNode {
         <div class="notice warning spread" role="status">
           <span>
             <strong>The worker is paused</strong>
-            {who}. Events are acknowledged and queued, and wait until you resume.
+            {who}. Events are acknowledged and queued, and wait until you resume
+            {session.isLocal && ', or restart the emulator'}.
           </span>
           {button('Resume', 'resume')}
         </div>

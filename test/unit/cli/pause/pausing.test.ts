@@ -31,6 +31,13 @@ describe('oncehook pause', () => {
     expect(await stack.json(`${PAUSE} --no-wait`)).toMatchObject([{ kind: 'paused', hasEnded: false }]);
   });
 
+  it.each([true, false])('warns that a restart ends the pause only in the emulator (isLocal: %s)', async (isLocal) => {
+    const stack = await anOutage();
+    stack.deployment.isLocal = isLocal;
+
+    expect((await stack.run(PAUSE)).notes.includes('Restarting the emulator ends the pause')).toBe(isLocal);
+  });
+
   it('waits for a change that Lambda is still applying', async () => {
     const stack = await anOutage();
     stack.mapping.state = 'Updating';
