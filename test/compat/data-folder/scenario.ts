@@ -12,10 +12,16 @@ export const clientOf = ({ endpoints, region, credentials }: LocalAws): DynamoDB
   new DynamoDBClient({ endpoint: endpoints.dynamodb, region, credentials: { ...credentials } });
 
 /** Sends an event and returns its outcome. Equal arguments give the same ID and body. */
-export async function deliver(aws: LocalAws, type: string, account: string, value: number): Promise<unknown> {
+export async function deliver(
+  aws: LocalAws,
+  type: string,
+  account: string,
+  value: number,
+  more = {},
+): Promise<unknown> {
   const [secret = ''] = aws.secrets['shop'] ?? [];
   const id = `${type}-${account}-${value}`;
-  const delivery = standardDelivery(secret, id, type, { account, value }, new Date('2026-01-01'));
+  const delivery = standardDelivery(secret, id, type, { account, value, ...more }, new Date('2026-01-01'));
   return (await send(aws.apiUrl, 'shop', delivery)).outcome;
 }
 
