@@ -171,10 +171,12 @@ it.each(['newest', 'oldest'])(
         expect(code, notes).toBe(0);
       }
       await m.settle();
+      expect((await m.run(commandWith(PAGE, 'list --source shop'))).printed).toEqual([]);
       m.deploySources(sourcesWith(membershipUpdated, { [newName]: repairs[NAME] }));
       const { code, notes } = await m.finish(REPAIR.replace(NAME, newName));
       // Only the event that a newer one had overwritten is left, as the page says.
       expect([code, notes.match(/^Not checked: .*/gm)], notes).toEqual([2, ['Not checked: shop bob-1']]);
+      expect(notes).toContain(/skips an event because `(.+?)`/.exec(SECTION)?.[1]);
       await m.settle();
     }
 
