@@ -158,6 +158,26 @@ it('warns about the messages that a change of outboxFifo leaves in the old queue
   expect(changed.printed()).toContain(`messages remain in ${basename(QueueUrl)}, which this stack does not have.`);
 });
 
+it("does not give one stage's waiting event to another stage in the same folder", async () => {
+  const shop = aShop();
+  // With a construct ID, as in a new project, a queue's name does not start with its stack's name.
+  const named = ['-c', 'variant:id=Oncehook'];
+  const first = await shop.start(named);
+  const queue = basename(shop.readState().queues['events'] ?? '');
+  expect(await shop.cli('pause --reason test --no-wait')).toMatchObject({ code: 0 });
+  await shop.deliver('queued', 'waiting');
+  pressCtrlC(first);
+  await endOf(first);
+
+  const other = await shop.start([...named, '-c', 'stage=prod']);
+  expect(other.printed()).toContain(`messages remain in ${queue}, which this stack does not have.`);
+  pressCtrlC(other);
+  await endOf(other);
+  await shop.start(named);
+
+  await expect.poll(shop.accounts).toEqual(onceEach(['waiting']));
+});
+
 it('refuses a second emulator, and the first keeps working', async () => {
   const shop = aShop();
   await shop.start();

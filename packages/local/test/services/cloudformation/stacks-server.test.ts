@@ -8,7 +8,7 @@ import { clientOptions } from '../../fixtures/client-options.ts';
 
 const OPERATOR_LOCATION = { ...A_LOCATION, sqsUrl: 'http://127.0.0.1:1', apiUrl: 'http://127.0.0.1:2' };
 const STACK_ID =
-  'arn:aws:cloudformation:us-east-1:000000000000:stack/Oncehook-dev/00000000-0000-4000-8000-000000000000';
+  'arn:aws:cloudformation:us-east-1:000000000000:stack/Oncehook-dev/00000000-0000-4000-8000-5b91acc59b89';
 
 const TEMPLATE = aTemplate(
   { Events: { Type: 'AWS::SQS::Queue' } },
