@@ -56,7 +56,9 @@ function explain({ service, action, resource, isLocal, howToGrant }: AwsRequest,
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   const name = nameOf(error);
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {
-    return new UserError('The local emulator is not responding. Restart it: npx oncehook start');
+    return new UserError(
+      'The local emulator is not responding. Start it again with the same options, such as --data: npx oncehook start',
+    );
   }
   if (name === 'AccessDenied' && /MultiFactorAuthentication/.test(oneLine(error))) {
     return new UserError('AWS rejected the MFA code. Wait for the next code and try again.');

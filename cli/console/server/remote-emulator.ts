@@ -14,7 +14,9 @@ export function remoteEmulator(readState: () => LocalState | undefined): Emulato
       const url = new URL(path, String(consoleUrl()));
       response = await fetch(url, { ...init, headers: { origin: url.origin } });
     } catch {
-      throw new UserError('The local emulator is not responding. Start it with: npx oncehook start');
+      throw new UserError(
+        'The local emulator is not responding. Start it again with the same options, such as --data: npx oncehook start',
+      );
     }
     const text = await response.text();
     if (!response.ok) throw new UserError(text);

@@ -221,7 +221,9 @@ describe('AWS errors', () => {
   });
 
   it('suggest a restart when the emulator refuses the connection', () => {
-    expect(said(sdkError('Error', { code: 'ECONNREFUSED' }), true)).toMatch(/Restart it: npx oncehook start/);
+    expect(said(sdkError('Error', { code: 'ECONNREFUSED' }), true)).toMatch(
+      /same options, such as --data: npx oncehook start/,
+    );
   });
 
   it("omit the SDK's message, which may quote the request", () => {

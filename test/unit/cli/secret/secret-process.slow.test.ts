@@ -75,6 +75,8 @@ describe('oncehook secret, as a process', () => {
     const run = await secret(['show', 'stripe']);
 
     expect(run.code).toBe(1);
-    expect(run.stderr).toMatch(/\noncehook: The local emulator is not responding. Restart it: npx oncehook start\n$/);
+    expect(run.stderr).toMatch(
+      /\noncehook: The local emulator is not responding. Start it again with the same options, such as --data: npx oncehook start\n$/,
+    );
   });
 });
