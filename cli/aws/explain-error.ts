@@ -57,7 +57,7 @@ function explain({ service, action, resource, isLocal, howToGrant }: AwsRequest,
   const name = nameOf(error);
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {
     return new UserError(
-      'The local emulator is not responding. Start it again with the same options, such as --data: npx oncehook start',
+      'The local emulator is not responding. Run npx oncehook start, with the same options as before, such as --data.',
     );
   }
   if (name === 'AccessDenied' && /MultiFactorAuthentication/.test(oneLine(error))) {

@@ -15,7 +15,7 @@ export function remoteEmulator(readState: () => LocalState | undefined): Emulato
       response = await fetch(url, { ...init, headers: { origin: url.origin } });
     } catch {
       throw new UserError(
-        'The local emulator is not responding. Start it again with the same options, such as --data: npx oncehook start',
+        'The local emulator is not responding. Run npx oncehook start, with the same options as before, such as --data.',
       );
     }
     const text = await response.text();

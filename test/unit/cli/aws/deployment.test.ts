@@ -222,7 +222,7 @@ describe('AWS errors', () => {
 
   it('suggest a restart when the emulator refuses the connection', () => {
     expect(said(sdkError('Error', { code: 'ECONNREFUSED' }), true)).toMatch(
-      /same options, such as --data: npx oncehook start/,
+      /npx oncehook start, with the same options as before, such as --data/,
     );
   });
 

@@ -76,7 +76,7 @@ describe('oncehook secret, as a process', () => {
 
     expect(run.code).toBe(1);
     expect(run.stderr).toMatch(
-      /\noncehook: The local emulator is not responding. Start it again with the same options, such as --data: npx oncehook start\n$/,
+      /\noncehook: The local emulator is not responding. Run npx oncehook start, with the same options as before, such as --data.\n$/,
     );
   });
 });

@@ -101,7 +101,7 @@ describe('oncehook send, as a process', () => {
     gone.remove();
     expect(run.code).toBe(1);
     expect(run.stderr).toMatch(
-      /^oncehook: 127\.0\.0\.1:\d+ refused the connection. Start the local emulator with its usual options, such as --data: npx oncehook start\n$/,
+      /^oncehook: 127\.0\.0\.1:\d+ refused the connection. Run npx oncehook start, with the same options as before, such as --data.\n$/,
     );
   });
 
