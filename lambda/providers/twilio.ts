@@ -13,7 +13,7 @@ import { parseUnverifiedForm } from './engine/unverified-body.ts';
 
 /**
  * Twilio messages, calls, status callbacks and Event Streams. Set `publicUrl` on the source to the URL configured at
- * Twilio.
+ * Twilio, without any `#` part.
  *
  * - Signature: HMAC-SHA1 or HMAC-SHA256 of the URL and the sorted form fields, with the auth token or shared key. JSON
  *   is signed through `bodySHA256` in the query (twilio 6.3.1). No timestamp is signed.
