@@ -20,7 +20,7 @@ export interface HubspotOptions {
  *   of an association, or else `objectId`, are added if present. Without one of the first four, as in a workflow, the
  *   ID is `callbackId`, or else the hash of the body or batch entry. So include a property that changes in a workflow's
  *   body.
- * - Type: `subscriptionType`, or `workflow`. Order by `occurredAt`.
+ * - Type: `subscriptionType`. An event without one gets the fixed type `'workflow'`. Order by `occurredAt`.
  * - Timeout 5 s, 10 retries over 24 hours. Workflows retry for 3 days and need a dedup window at least that long.
  *
  * @see https://developers.hubspot.com/docs/apps/legacy-apps/authentication/validating-requests

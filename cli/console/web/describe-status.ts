@@ -13,7 +13,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   parked: 'Automatic retries have ended. Fix the cause, then redrive the event.',
   cleared: 'An operator cleared this event so that it can be applied again.',
   queued: 'Queued for the worker function.',
-  ignored: 'No handler matched. After adding one, apply it with:',
+  ignored: 'No handler matched. If the event type is right, add a handler, and then apply it with:',
   expired: 'Not applied, because it may be older than the dedup window.',
   discarded: 'An operator discarded this event.',
   archived: 'The inbox record has expired. Only the history remains.',
