@@ -45,6 +45,6 @@ it("the publish template gives its queues and its rule's target a dead-letter qu
   }
 });
 
-it("the publish template's live stage retains its queues, which can hold events that no service has applied", () => {
+it("the publish template's live stage retains its queues, which can hold events that may not have been applied", () => {
   expect(own('AWS::SQS::Queue').map(([, { DeletionPolicy }]) => DeletionPolicy)).toEqual(Array(5).fill('Retain'));
 });
