@@ -35,7 +35,7 @@ export async function checkRejections(
   const signed = listCounts(counts, (count) => count(signedButRejected));
   if (signed !== '') {
     const what = `correctly signed deliveries were rejected ${period} (${signed})`;
-    return [...ofTenants, warn(check, `${what}. Their events are lost once the provider stops retrying. ${pointer}`)];
+    return [...ofTenants, warn(check, `${what}. Events may be lost once the provider stops retrying. ${pointer}`)];
   }
   const all = listCounts(counts, countRejected);
   if (all === '') return [...ofTenants, ok(check, `none in ${LOOKBACK_DAYS} days`)];

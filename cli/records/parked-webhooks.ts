@@ -10,8 +10,8 @@ export const withParkedWebhooks = (
 ): readonly EventMessage[] =>
   messages.map((message) => {
     const targets = parked.filter(({ messageId }) => messageId === message.id).map(({ target }) => target);
-    if (targets.length > 0)
-      return { ...message, status: 'parked', note: `It was not delivered to ${targets.join(', ')}.` };
+    const note = `Its delivery to ${targets.join(', ')} failed. A target may still have acted on it.`;
+    if (targets.length > 0) return { ...message, status: 'parked', note };
     return isTruncated && message.status === 'dispatched'
       ? { ...message, note: 'It may be among the parked outbound webhooks, which could not all be read.' }
       : message;

@@ -14,7 +14,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   cleared: 'An operator cleared this event so that it can be applied again.',
   queued: 'Queued for the worker function.',
   ignored: 'No handler matched. If the event type is right, add a handler, and then apply it with:',
-  expired: 'Not applied, because it may be older than the dedup window.',
+  expired: 'Skipped, because it may be older than the dedup window. An earlier delivery may have applied it.',
   discarded: 'An operator discarded this event.',
   archived: 'The inbox record has expired. Only the history remains.',
 };

@@ -31,7 +31,7 @@ export async function noteUnfinished(
   const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
   if (unapplied.length > 0) {
     terminal.note(
-      `Not applied yet: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
+      `Unfinished: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
     );
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
   }
@@ -50,7 +50,7 @@ export async function noteUnfinished(
 
   const messages = await readForNote(services, () => findMessagesOf(services, events, whole), terminal);
   if (messages.length > 0)
-    terminal.note(`Not consumed yet: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
+    terminal.note(`Unfinished: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, (each) => line(shownStatusOfMessage(each), `${shellWord(each.id)} (${each.topic})`));
   return new Set([...unapplied.map(({ key }) => key), ...messages.map(({ id }) => eventOfMessage(id))]);
 }

@@ -47,7 +47,7 @@ export async function noteRemnants(
     for (const step of steps) if (step !== false) terminal.note(printable(`  ${`${step[0]}:`.padEnd(9)}${step[1]}`));
   }
   terminal.note(
-    "Incomplete. These were not changed, because an unapplied one may be someone else's payment. Read each one, and " +
+    "Incomplete. These were not changed, because an unfinished one may be someone else's payment. Read each one, and " +
       'redrive it or let it finish first, because erasing an event discards it and all its messages if they are unfinished. ' +
       'Discard one only if it must never apply. When it has finished, run its Erase commands if it has the value, because ' +
       'this search may not find it again. Then repeat this command.',

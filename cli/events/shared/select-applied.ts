@@ -29,7 +29,7 @@ export const REUSED_STEP: Skip = {
 };
 
 const HOLDS_STEP: Skip = {
-  why: 'not applied yet, and the next attempt will reuse a step result of the selected release',
+  why: 'not processed yet, and the next attempt will reuse a step result of the selected release',
   isExpected: true,
 };
 

@@ -107,7 +107,9 @@ describe("events show lists an event's message", () => {
 
     failDelivery('crm');
 
-    expect((await run('events show evt_1')).printed).toMatch(/receipt: parked .*\s+It was not delivered to crm/);
+    expect((await run('events show evt_1')).printed).toMatch(
+      /receipt: parked .*\s+.* crm failed.* may still have acted/,
+    );
     expect(queues.deliveriesDlq.visible()).toHaveLength(1);
   });
 });

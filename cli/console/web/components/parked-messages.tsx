@@ -34,7 +34,7 @@ export function ParkedMessageList({ session, queue, depth, onChoose }: Props): V
       groupByError(ofTarget).map((group) =>
         target === null
           ? group
-          : { ...group, id: target + group.id, title: `Not delivered to ${target}`, reason: undefined },
+          : { ...group, id: target + group.id, title: `Delivery to ${target} failed`, reason: undefined },
       ),
     );
   return (

@@ -89,7 +89,10 @@ describe('doctor', () => {
     await h.fromStripe('paid', true);
 
     expect(await h.warnings()).toMatchObject([
-      { check: 'rejected deliveries', detail: expect.stringMatching(/^correctly signed .*\(stripe: 1\).*dashboard$/) },
+      {
+        check: 'rejected deliveries',
+        detail: expect.stringMatching(/^correctly signed .*\(stripe: 1\).* may be lost .*dashboard$/),
+      },
     ]);
   });
 

@@ -38,7 +38,7 @@ describe('events repair with event IDs', () => {
   it.each([
     ['an unknown ID', 'b1 nope', 1, '"nope" was not found'],
     ['an event that the filters exclude', 'after --release bad', 2, 'excluded by the filters'],
-    ['an event that was not applied', 'failed', 2, 'not applied yet'],
+    ['a failed event', 'failed', 2, 'not processed yet'],
     ['an event of another source', 'elsewhere', 2, 'the repair has no handler for the event type'],
   ])('queues nothing for %s, and does not succeed', async (_name, args, exit, message) => {
     const h = await aBadRelease();
