@@ -4,8 +4,9 @@ import { createSchemeSigner } from '../../cli/send/signer.ts';
 import { createTelemetry } from '../../lambda/adapters/telemetry/telemetry.ts';
 import { DOCTOR_HEADER } from '../../lambda/contract.ts';
 import { plus, seconds, toEpochSeconds } from '../../lambda/core/time.ts';
-import { defineSources, hmac, postmark, slack, stripe } from '../../lambda/oncehook.ts';
+import { adyen, defineSources, hmac, postmark, slack, sslcommerz, stripe } from '../../lambda/oncehook.ts';
 import { firesAt, resolvedAlarms } from '../support/alarm-over-time.ts';
+import { adyenItem, CODE_SENDERS, sslcommerzForm } from '../support/code-senders.ts';
 import { SHOP } from '../support/flows/a-receiver.ts';
 import { aCustomPreset } from '../support/providers/a-custom-preset.ts';
 import { createReceiver, type Receiver } from '../support/receiver.ts';
@@ -28,11 +29,21 @@ const sources = defineSources({
   stripe: { provider: stripe(), on },
   slack: { provider: slack(), on },
   postmark: { provider: postmark(), on },
+  adyen: { provider: adyen(), on },
+  sslcommerz: { provider: sslcommerz(), on },
   shops,
   accounts: { ...shops, provider: stripe() },
   own: { provider: own, on },
 });
-const SECRETS = { stripe: [SECRET], slack: [SECRET], postmark: [SECRET], own: [SECRET] };
+const ADYEN = CODE_SENDERS.adyen;
+const SECRETS = {
+  stripe: [SECRET],
+  slack: [SECRET],
+  postmark: [SECRET],
+  own: [SECRET],
+  adyen: [ADYEN.secret],
+  sslcommerz: [SECRET],
+};
 const stripeEvent = (livemode: boolean) => ({ body: JSON.stringify({ id: 'evt_1', type: 'paid', livemode }) });
 const LIVE = stripeEvent(true);
 
@@ -44,6 +55,11 @@ const signedAt =
     const body = Buffer.from(stripeEvent(false).body);
     return to.send(source, createSchemeSigner(stripe().scheme).sign(secret, { id: 'evt_1', timestamp, body }));
   };
+
+const ambiguousItem = (secret: string) => (to: Receiver) =>
+  to.send('adyen', { body: JSON.stringify({ notificationItems: [adyenItem(secret, { pspReference: 'a:b' })] }) });
+const ambiguousForm = (secret: string) => (to: Receiver) =>
+  to.send('sslcommerz', { body: sslcommerzForm({ tran_id: 'MQ==', status: 'VALID' }, secret) });
 
 describe('the SignedButRejected alarm', () => {
   const built = aStack();
@@ -61,6 +77,8 @@ describe('the SignedButRejected alarm', () => {
     ['a live event at a test source', 400, (to) => to.sendSigned('stripe', LIVE)],
     ['an event whose timestamp is too old', 401, signedAt(-301)],
     ['an event whose timestamp is too new', 401, signedAt(301)],
+    ['an ambiguous Adyen item', 401, ambiguousItem(ADYEN.secret)],
+    ['an ambiguous SSLCommerz form', 401, ambiguousForm(SECRET)],
     ['a body that is not JSON', 400, (to) => to.sendSigned('stripe', { body: '<event/>' })],
     [
       'a body that cannot be decompressed',
@@ -79,6 +97,8 @@ describe('the SignedButRejected alarm', () => {
     ["a tenant's old timestamp", 401, signedAt(-301, 'accounts/acme')],
     ['an old timestamp with a wrong signature', 401, signedAt(-301, 'stripe', 'whsec_fedcba9876543210')],
     ["a timestamp that a user's verifier rejects", 401, (to) => to.send('own', LIVE)],
+    ['an ambiguous Adyen item with a wrong signature', 401, ambiguousItem(ADYEN.otherSecret)],
+    ['an ambiguous SSLCommerz form with a wrong signature', 401, ambiguousForm('another-password')],
     ['no signature', 401, (to) => to.send('stripe', LIVE)],
     ['a wrong signature', 401, (to) => to.sendSigned('stripe', { ...LIVE, secret: 'whsec_fedcba9876543210' })],
     ['a wrong token', 401, (to) => to.sendSigned('postmark', { body: '<event/>', secret: 'user:another' })],
