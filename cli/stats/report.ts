@@ -22,7 +22,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   Superseded: 'events skipped for a newer or equivalent event',
   Expired: 'events that may be older than the dedup window or an earlier one',
   Queued: 'events sent to the events queue, for the worker',
-  WrongSignature: 'deliveries signed with a secret that the source does not have',
+  WrongSignature: 'deliveries that failed verification, usually because the secret is wrong',
   WrongTenantSignature: 'deliveries to a known tenant that failed verification',
   SignedButRejected: 'deliveries rejected although their signature was correct',
   RejectedProbes: 'probes of doctor, which the Rejected column leaves out',

@@ -97,7 +97,8 @@ function WrongSecret({
       <strong>
         {source} rejected {plural(count, 'wrong signature')} and has verified nothing since.
       </strong>{' '}
-      Compare the provider's secret with <code>{command}</code>.
+      Compare the provider's secret with <code>{command}</code>. If they match, the receive function's log has the
+      reason.
     </p>
   );
 }

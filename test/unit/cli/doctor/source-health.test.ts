@@ -53,6 +53,12 @@ describe("doctor's check for wrong signatures", () => {
     expect(lines.map((line) => line.split(' ')[0])).toEqual([verdict]);
     expect(code).toBe(verdict === 'fail' ? 1 : 0);
   });
+
+  it('points to the log as well as to the secret, because a wrong mode also counts', async () => {
+    const { lines } = await examine({ wrong: { 1: 3 } });
+
+    expect(lines).toEqual([expect.stringMatching(/log has the reason.* secret show stripe/)]);
+  });
 });
 
 describe.each([
