@@ -57,6 +57,18 @@ export function pageOffsets(text: string): readonly number[] {
   return offsets;
 }
 
+export type Match = Readonly<{ at: number; term: string }>;
+
+/** Finds an event in an indented batch, by its ID or a part of it that is the value of exactly one field. */
+export function findEntry(json: string, eventId: string): Match | undefined {
+  for (const term of [eventId, ...eventId.split('|')]) {
+    const escaped = term.replaceAll(/\W/g, '\\$&');
+    const [first, second] = json.matchAll(new RegExp(`(?<=": "?)${escaped}(?="?,?\\n)`, 'g'));
+    if (first !== undefined && second === undefined) return { at: first.index, term };
+  }
+  return undefined;
+}
+
 /** Returns `undefined` for bytes that are not UTF-8. */
 export function decodeText(bytes: ArrayBuffer): string | undefined {
   try {

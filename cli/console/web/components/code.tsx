@@ -1,17 +1,24 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { visible } from '../format.ts';
-import { indentJson, pageOffsets } from '../payload-text.ts';
+import { findEntry, indentJson, type Match, pageOffsets } from '../payload-text.ts';
 import { Scrollable } from './layout.tsx';
 
+/** If the text is a batch, `eventId` names the event whose entry is shown first. */
+type CodeProps = Readonly<{ text: string; label: string; eventId?: string | undefined }>;
+
 /** Shows text, indented and highlighted if it is JSON. Long text is paged, with a search over all pages. */
-export function Code({ text: raw, label }: { readonly text: string; readonly label: string }): VNode {
+export function Code({ text: raw, label, eventId }: CodeProps): VNode {
   const { text, isJson, offsets } = useMemo(() => {
     const json = indentJson(raw);
     const shown = visible(json ?? raw);
     return { text: shown, isJson: json !== undefined, offsets: pageOffsets(shown) };
   }, [raw]);
-  const [{ page, match }, setPosition] = useState<{ page: number; match?: { at: number; term: string } }>({ page: 0 });
+  const pageOf = (at: number): number => offsets.findLastIndex((offset) => offset <= at);
+  const [{ page, match }, setPosition] = useState<{ page: number; match?: Match }>(() => {
+    const entry = eventId === undefined ? undefined : findEntry(text, eventId);
+    return entry === undefined ? { page: 0 } : { page: pageOf(entry.at), match: entry };
+  });
   const input = useRef<HTMLInputElement>(null);
   const pre = useRef<HTMLPreElement>(null);
 
@@ -29,7 +36,10 @@ export function Code({ text: raw, label }: { readonly text: string; readonly lab
   }, [text, isJson, offsets, page, match]);
   useLayoutEffect(() => {
     pre.current?.parentElement?.scrollTo(0, 0);
+    const { scrollX, scrollY } = window;
     pre.current?.querySelector('mark')?.scrollIntoView({ block: 'center' });
+    // Only a search may move the page.
+    if ((input.current?.value ?? '') === '') window.scrollTo(scrollX, scrollY);
   }, [content]);
 
   function findNext(event: Event): void {
@@ -38,7 +48,7 @@ export function Code({ text: raw, label }: { readonly text: string; readonly lab
     const next = text.indexOf(term, match?.term === term ? match.at + 1 : 0);
     const at = next < 0 ? text.indexOf(term) : next;
     if (term === '') setPosition({ page });
-    else setPosition({ page: at < 0 ? page : offsets.findLastIndex((offset) => offset <= at), match: { at, term } });
+    else setPosition({ page: at < 0 ? page : pageOf(at), match: { at, term } });
   }
 
   return (

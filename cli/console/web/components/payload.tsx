@@ -35,12 +35,12 @@ export function Payload({ source, eventId }: EventKey): VNode {
         {({ text, batchIndex }) => (
           <>
             {batchIndex !== null && (
-              <p class="notice">This event is entry {Number(batchIndex) + 1} of the batch below.</p>
+              <p class="notice">This event is entry {batchIndex} of the batch below, counting from 0.</p>
             )}
             {text === undefined ? (
               <Empty title="Not UTF-8 text">Download the payload to inspect it.</Empty>
             ) : (
-              <Code text={text} label="payload" />
+              <Code text={text} label="payload" eventId={batchIndex === null ? undefined : eventId} />
             )}
           </>
         )}

@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { visible } from '../../../../cli/console/web/format.ts';
-import { decodeText, indentJson, PAGE_CHARACTERS, pageOffsets } from '../../../../cli/console/web/payload-text.ts';
+import {
+  decodeText,
+  findEntry,
+  indentJson,
+  PAGE_CHARACTERS,
+  pageOffsets,
+} from '../../../../cli/console/web/payload-text.ts';
 
 it('indents JSON as JSON.stringify does, whatever its whitespace', () => {
   const property = fc.property(fc.jsonValue(), fc.constantFrom('', '\t', ' \r'), (value, gap) => {
@@ -28,6 +34,39 @@ it('splits a long line into bounded pages of whole characters', () => {
 
   expect(pages.join('')).toBe(text);
   expect(pages.map((page) => page.isWellFormed() && page.length <= PAGE_CHARACTERS)).toEqual([true, true, true]);
+});
+
+it.each([
+  ['an ID that starts another ID', 'EV4', '"id": "EV4"', [{ id: 'EV46' }, { id: 'EV4' }]],
+  ['an ID with special characters', 'w.A+(=', '"id": "w.A+(="', [{ id: 'wxAA(=' }, { id: 'w.A+(=' }]],
+  [
+    'a joined ID',
+    'CAPTURE|p2',
+    '"psp": "p2"',
+    [
+      { code: 'CAPTURE', psp: 'p1' },
+      { code: 'CAPTURE', psp: 'p2' },
+    ],
+  ],
+  [
+    'a joined ID of numbers',
+    '7|2',
+    '"event": 2,',
+    [
+      { event: 12, portal: 7 },
+      { event: 2, portal: 7 },
+    ],
+  ],
+])('finds the entry of a batch by %s', (_, eventId, line, batch) => {
+  const json = JSON.stringify(batch, null, 2);
+
+  const { at } = findEntry(json, eventId) ?? expect.fail('no entry was found');
+
+  expect(json.slice(json.lastIndexOf('\n', at), json.indexOf('\n', at)).trim()).toBe(line);
+});
+
+it.each(['EV1', 'EV3'])('finds no entry for %s, which is the value of two fields or of none', (eventId) => {
+  expect(findEntry(JSON.stringify([{ id: 'EV2', parent: 'EV1' }, { id: 'EV1' }], null, 2), eventId)).toBeUndefined();
 });
 
 it('does not decode invalid UTF-8', () => {
