@@ -14,6 +14,8 @@ import type { Template } from '../base/templates.ts';
 export interface Context {
   /** The CLI's version. */
   readonly version: string;
+  /** The absolute path of the manual that came with the CLI. */
+  readonly manual: string;
   readonly terminal: Terminal;
   readonly clock: Clock;
   readonly chance: Chance;

@@ -318,6 +318,7 @@ export async function operate(who: Who, args: readonly string[], stdin = '') {
       post: createPost(seconds(30)),
       get: createGet(seconds(30)),
       hasApp: true,
+      manual: 'docs',
       createProject: () => {},
       startEmulator: async () => {},
       synthesize: () => Promise.reject(new Error('the test expected no synthesis')),

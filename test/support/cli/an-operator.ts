@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { Terminal } from '../../../cli/base/ports.ts';
 import { run } from '../../../cli/run.ts';
 import { readBody } from '../../../cli/terminal/files.ts';
@@ -33,6 +34,7 @@ export function anOperator(changes: Partial<Context> & { readonly stdin?: string
   const clock = createManualClock();
   const context: Context = {
     version: '1.2.3',
+    manual: resolve(import.meta.dirname, '../../../docs'),
     terminal,
     clock,
     chance: { token: () => '3f2504e0-4f89-41d3-9a0c-0305e82c3301', random: () => 0.5 },

@@ -6,7 +6,7 @@ export const filesNeedingRows = (root: string): readonly string[] =>
   globSync(
     ['{bin,cli,lambda,lib}/**/*.{ts,tsx}', '{test,packages/local}/**/*.{ts,tsx,mts,js,mjs,cjs}'],
     // Besides installed and generated code, these are templates of users' projects, and recordings.
-    { cwd: root, exclude: ['**/{node_modules,generated,dist}', 'cli/init/forward', 'test/compat/fixtures'] },
+    { cwd: root, exclude: ['**/{node_modules,generated,dist}', 'cli/init/{forward,provider}', 'test/compat/fixtures'] },
   ).filter((file) => !isOwnerFile(file));
 
 /** Returns the scripts and the reference generator, which may import anything except the owner's files. */

@@ -14,7 +14,7 @@ export const PROJECTS: readonly Project[] = (config.test?.projects ?? []).map(
 
 /** Applications with tests of their own, which a suite copies to an empty folder and runs there. */
 const APPLICATIONS = [
-  'cli/init/forward',
+  'cli/init/{forward,provider}',
   'examples',
   'test/compat/fixtures',
   'test/integration/libraries/{models,queues}',

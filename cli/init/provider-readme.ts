@@ -1,0 +1,32 @@
+import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
+import type { ProviderProject } from './provider-setup.ts';
+
+const QUEUED = 'Both responses are `queued`, and the worker then drops the duplicate.';
+
+/** Keeps each `{{if NAME}}…{{end}}` or `{{unless NAME}}…{{end}}` that applies, and replaces each `{{NAME}}`. */
+export function fillReadme(readme: string, project: ProviderProject): string {
+  const { factory, sample, send, blank, secret, urlAdvice } = project;
+  const { name, provider, process } = sample.source;
+  const { shape, publicKey } = provider.scheme.secret;
+  const usualSecret = publicKey === undefined ? "the provider's signing secret" : "the provider's public key";
+  const values: Readonly<Record<string, string | boolean | undefined>> = {
+    factory,
+    send,
+    urlAdvice,
+    source: name,
+    anchor: factory.toLowerCase(),
+    output: `OncehookWebhookUrl${name.replaceAll(/(?:^|-)(.)/g, (_, first: string) => first.toUpperCase())}`,
+    secret: secret ?? shape?.description ?? usualSecret,
+    // The URL is known only after the first deployment.
+    beforeDeploying: !signsUrl(provider) && blank?.warning.replace(/lambda\/\S+\.ts/, '`$&`'),
+    signsUrl: signsUrl(provider),
+    responses: process === 'queued' ? QUEUED : 'The second response is `duplicate`.',
+    hasTestMode: provider.testMode,
+    repeatsUnnamed: provider.unnamed === 'delivery',
+  };
+  const select = (_: string, kind: string, flag: string, section: string): string =>
+    Boolean(values[flag]) === (kind === 'if') ? section : '';
+  return readme
+    .replaceAll(/\{\{(if|unless) (\w+)\}\}(.*?)\{\{end\}\}/gs, select)
+    .replaceAll(/\{\{(\w+)\}\}/g, (_, placeholder: string) => String(values[placeholder]));
+}
