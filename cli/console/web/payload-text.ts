@@ -59,14 +59,28 @@ export function pageOffsets(text: string): readonly number[] {
 
 export type Match = Readonly<{ at: number; term: string }>;
 
-/** Finds an event in an indented batch, by its ID or a part of it that is the value of exactly one field. */
-export function findEntry(json: string, eventId: string): Match | undefined {
-  for (const term of [eventId, ...eventId.split('|')]) {
-    const escaped = term.replaceAll(/\W/g, '\\$&');
-    const [first, second] = json.matchAll(new RegExp(`(?<=": "?)${escaped}(?="?,?\\n)`, 'g'));
-    if (first !== undefined && second === undefined) return { at: first.index, term };
-  }
-  return undefined;
+/**
+ * Finds an event's ID in an indented batch. Its entry is an element of an array that holds every part of the ID, and is
+ * at `batchIndex` among the elements of its depth. Meta nests its events, so otherwise it is the one deepest holder.
+ */
+export function findEntry(json: string, eventId: string, batchIndex: number): Match | undefined {
+  const patterns = eventId.split('|').map(toValuePattern);
+  const byDepth = Map.groupBy(json.matchAll(/^ {2,16}(?=\{$)/gm), ([indent]) => indent);
+  const levels = [...byDepth].map(([indent, starts]) =>
+    starts.map(({ index }) => {
+      const element = json.slice(index, json.indexOf(`\n${indent}}`, index) + 1);
+      const [first, ...others] = patterns.map((pattern) => pattern.exec(element));
+      return first && !others.includes(null) ? { at: index + first.index, term: first[0] } : undefined;
+    }),
+  );
+  const deepest = levels.map((level) => level.filter(Boolean)).findLast((holders) => holders.length > 0);
+  return levels.map((level) => level[batchIndex]).find(Boolean) ?? (deepest?.length === 1 ? deepest[0] : undefined);
+}
+
+/** Matches the text as a field's whole value. Some providers escape each slash. */
+function toValuePattern(text: string): RegExp {
+  const escaped = JSON.stringify(text).slice(1, -1).replaceAll(/\W/g, '\\$&').replaceAll('\\/', '\\\\?/');
+  return new RegExp(`(?<=": "?)${escaped}(?="?,?\\n)`);
 }
 
 /** Returns `undefined` for bytes that are not UTF-8. */

@@ -1,14 +1,14 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { visible } from '../format.ts';
-import { findEntry, indentJson, type Match, pageOffsets } from '../payload-text.ts';
+import { indentJson, type Match, pageOffsets } from '../payload-text.ts';
 import { Scrollable } from './layout.tsx';
 
-/** If the text is a batch, `eventId` names the event whose entry is shown first. */
-type CodeProps = Readonly<{ text: string; label: string; eventId?: string | undefined }>;
+/** `findStart` chooses what to mark and show first in the indented text. */
+type CodeProps = Readonly<{ text: string; label: string; findStart?: (text: string) => Match | undefined }>;
 
 /** Shows text, indented and highlighted if it is JSON. Long text is paged, with a search over all pages. */
-export function Code({ text: raw, label, eventId }: CodeProps): VNode {
+export function Code({ text: raw, label, findStart }: CodeProps): VNode {
   const { text, isJson, offsets } = useMemo(() => {
     const json = indentJson(raw);
     const shown = visible(json ?? raw);
@@ -16,8 +16,8 @@ export function Code({ text: raw, label, eventId }: CodeProps): VNode {
   }, [raw]);
   const pageOf = (at: number): number => offsets.findLastIndex((offset) => offset <= at);
   const [{ page, match }, setPosition] = useState<{ page: number; match?: Match }>(() => {
-    const entry = eventId === undefined ? undefined : findEntry(text, eventId);
-    return entry === undefined ? { page: 0 } : { page: pageOf(entry.at), match: entry };
+    const start = findStart?.(text);
+    return start === undefined ? { page: 0 } : { page: pageOf(start.at), match: start };
   });
   const input = useRef<HTMLInputElement>(null);
   const pre = useRef<HTMLPreElement>(null);

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { BATCH_INDEX_HEADER, type EventKey } from '../../../base/views.ts';
 import { formatBytes } from '../format.ts';
-import { decodeText } from '../payload-text.ts';
+import { decodeText, findEntry } from '../payload-text.ts';
 import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';
 import { Code } from './code.tsx';
@@ -40,7 +40,11 @@ export function Payload({ source, eventId }: EventKey): VNode {
             {text === undefined ? (
               <Empty title="Not UTF-8 text">Download the payload to inspect it.</Empty>
             ) : (
-              <Code text={text} label="payload" eventId={batchIndex === null ? undefined : eventId} />
+              <Code
+                text={text}
+                label="payload"
+                findStart={(json) => (batchIndex === null ? undefined : findEntry(json, eventId, Number(batchIndex)))}
+              />
             )}
           </>
         )}

@@ -36,37 +36,36 @@ it('splits a long line into bounded pages of whole characters', () => {
   expect(pages.map((page) => page.isWellFormed() && page.length <= PAGE_CHARACTERS)).toEqual([true, true, true]);
 });
 
+/** Expects each event to be found in its own entry, whose field `n` is its position and follows its ID. */
+function expectEntries(sent: string, eventIds: readonly string[]): void {
+  const json = indentJson(sent) ?? '';
+
+  const found = eventIds.map((eventId, index) => {
+    const { at, term } = findEntry(json, eventId, index) ?? expect.fail(`${eventId} was not found`);
+    expect(json.startsWith(term, at)).toBe(true);
+    return Number(/"n": (\d+)/.exec(json.slice(at))?.[1]);
+  });
+
+  expect(found).toEqual([...eventIds.keys()]);
+}
+
 it.each([
-  ['an ID that starts another ID', 'EV4', '"id": "EV4"', [{ id: 'EV46' }, { id: 'EV4' }]],
-  ['an ID with special characters', 'w.A+(=', '"id": "w.A+(="', [{ id: 'wxAA(=' }, { id: 'w.A+(=' }]],
-  [
-    'a joined ID',
-    'CAPTURE|p2',
-    '"psp": "p2"',
-    [
-      { code: 'CAPTURE', psp: 'p1' },
-      { code: 'CAPTURE', psp: 'p2' },
-    ],
-  ],
-  [
-    'a joined ID of numbers',
-    '7|2',
-    '"event": 2,',
-    [
-      { event: 12, portal: 7 },
-      { event: 2, portal: 7 },
-    ],
-  ],
-])('finds the entry of a batch by %s', (_, eventId, line, batch) => {
-  const json = JSON.stringify(batch, null, 2);
+  ['an ID that starts another ID', '[{"id":"EV46","n":0},{"id":"EV4","n":1}]', ['EV46', 'EV4']],
+  ['an ID that another entry names', '{"events":[{"id":"A","n":0},{"id":"B","of":[{"id":"A"}],"n":1}]}', ['A', 'B']],
+  ['escaped characters', '[{"id":"w.A+(=","n":0},{"id":"W\\/\\"1\\"","n":1}]', ['w.A+(=', 'W/"1"']],
+  ['equal numbers in other fields', '[{"from":1,"to":2,"n":0},{"from":2,"to":1,"n":1}]', ['1|2', '2|1']],
+])('finds each entry of a batch with %s', (_, sent, eventIds) => expectEntries(sent, eventIds));
 
-  const { at } = findEntry(json, eventId) ?? expect.fail('no entry was found');
+it("finds each of WhatsApp's statuses, although other objects lie at the same depth", () => {
+  const statuses = ['a|sent', 'a|read', 'b|sent', 'b|read'];
+  const listed = statuses.map((id, n) => ({ id: id[0], status: id.slice(2), n }));
+  const value = { contacts: [{ wa_id: '1' }], statuses: listed };
 
-  expect(json.slice(json.lastIndexOf('\n', at), json.indexOf('\n', at)).trim()).toBe(line);
+  expectEntries(JSON.stringify({ entry: [{ changes: [{ value }] }] }), statuses);
 });
 
-it.each(['EV1', 'EV3'])('finds no entry for %s, which is the value of two fields or of none', (eventId) => {
-  expect(findEntry(JSON.stringify([{ id: 'EV2', parent: 'EV1' }, { id: 'EV1' }], null, 2), eventId)).toBeUndefined();
+it.each(['A', 'body_9c4f'])('finds no entry for %s, which two other entries or none hold', (eventId) => {
+  expect(findEntry(JSON.stringify([{ of: 'A' }, { of: 'A' }, {}], null, 2), eventId, 2)).toBeUndefined();
 });
 
 it('does not decode invalid UTF-8', () => {
