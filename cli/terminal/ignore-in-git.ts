@@ -23,8 +23,8 @@ export function ignoreInGit(folder: string): void {
 function works(file: string): boolean {
   try {
     const found = lstatSync(file);
-    const isReadable = (found.mode & 0o004) !== 0 || found.uid === statSync(dirname(file)).uid;
-    return found.isFile() && isReadable && readFileSync(file, 'utf8') === '*\n';
+    const readBit = found.uid === statSync(dirname(file)).uid ? 0o400 : 0o004;
+    return found.isFile() && (found.mode & readBit) !== 0 && readFileSync(file, 'utf8') === '*\n';
   } catch {
     return false;
   }

@@ -54,6 +54,13 @@ describe.each([
     expect(afterRun()).toEqual(working);
   });
 
+  it('is replaced if its owner cannot read it, although root can', () => {
+    const { file, afterRun, working } = aProject();
+    fs.writeFileSync(file, '*\n', { mode: 0o000 });
+
+    expect(afterRun()).toEqual(working);
+  });
+
   it('is replaced if it is a link, whose target stays as it is', () => {
     const { file, other, afterRun, working } = aProject();
     fs.symlinkSync(other, file);
