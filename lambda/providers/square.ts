@@ -12,7 +12,8 @@ import type { SquareEventType } from './event-types.ts';
  * - Signature: HMAC-SHA256 of URL and body (square 46.0.0). No timestamp is signed. The SHA-1 header is not verified,
  *   but `forward` sends it.
  * - Event ID: `event_id`. Without it, the ID is the body hash.
- * - Type: `type`. Order payments and orders by their `version` (unconfirmed).
+ * - Type: `type`. To copy the state of a payment or an order, use its `version` as the sequence of `order`
+ *   (unconfirmed).
  * - Time: `created_at`. If that is in 1970, as in Square's payout samples, the object's own time is used.
  * - Timeout 10 s, eleven retries within 24 hours (both unconfirmed).
  *
