@@ -1,12 +1,12 @@
 import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
-import type { ProviderProject } from './provider-setup.ts';
+import { type ProviderProject, RANDOM } from './provider-setup.ts';
 
 const QUEUED = 'Both responses are `queued`, and the worker then drops the duplicate.';
 
 /** Keeps each `{{if NAME}}…{{end}}` or `{{unless NAME}}…{{end}}` that applies, and replaces each `{{NAME}}`. */
 export function fillReadme(readme: string, project: ProviderProject): string {
   const { factory, sample, send, blank, secret, urlAdvice } = project;
-  const { name, provider, process } = sample.source;
+  const { name, provider } = sample.source;
   const { shape, publicKey } = provider.scheme.secret;
   const usualSecret = publicKey === undefined ? "the provider's signing secret" : "the provider's public key";
   const values: Readonly<Record<string, string | boolean | undefined>> = {
@@ -17,10 +17,11 @@ export function fillReadme(readme: string, project: ProviderProject): string {
     anchor: factory.toLowerCase(),
     output: `OncehookWebhookUrl${name.replaceAll(/(?:^|-)(.)/g, (_, first: string) => first.toUpperCase())}`,
     secret: secret ?? shape?.description ?? usualSecret,
+    isSecretChosen: secret === RANDOM,
     // The URL is known only after the first deployment.
     beforeDeploying: !signsUrl(provider) && blank?.warning.replace(/lambda\/\S+\.ts/, '`$&`'),
     signsUrl: signsUrl(provider),
-    responses: process === 'queued' ? QUEUED : 'The second response is `duplicate`.',
+    responses: sample.source.process === 'queued' ? QUEUED : 'The second response is `duplicate`.',
     hasTestMode: provider.testMode,
     repeatsUnnamed: provider.unnamed === 'delivery',
   };

@@ -33,7 +33,7 @@ export async function buildSample(provider: AnyPreset, fallback = 'example'): Pr
   // A preset that `send` cannot sign has no samples. Those of `hmac()` put an ID and a type wherever a preset reads them.
   const samples = await samplesOf(signsWithPrivateKey(provider) ? { ...provider, name: 'hmac' } : provider);
   const type = Object.keys(samples.types).find((each) => !controlTypes.includes(each)) ?? fallback;
-  const id = samples.newId(UUID, type);
+  const id = signsWithPrivateKey(provider) ? UUID : samples.newId(UUID, type);
   const built = (samples.types[type] ?? samples.generic)?.({ id, type, now: NOW, iso: toIso(NOW) }, provider) ?? {};
   // No provider sends the field `sample`, which only tells two runs of `send` apart.
   const body = JSON.parse(JSON.stringify(built, (field, value) => (field === 'sample' ? undefined : value)));

@@ -8,6 +8,8 @@ export interface Setup {
   /** The options with which the test stage calls the preset, and the code that passes them. */
   readonly options?: { readonly value: object; readonly code: string };
   readonly blank?: Blank;
+  /** By default, it is `'forever'` if the preset reads no time from its events. */
+  readonly windowDays?: 95 | 'forever';
   /** A usual event type, for a preset without samples. */
   readonly type?: string;
   /** What to enter for `secret set`, if the provider does not call it a signing secret. */
@@ -29,15 +31,24 @@ export const PUBLIC_URLS: Blank = {
   file: 'public-urls.ts',
   imports: { entry: 'publicUrl', app: 'publicUrls' },
   isUnset: "publicUrls[stage] === ''",
-  warning: 'Set the URL of this stage in lambda/public-urls.ts, or every delivery gets 401.',
+  warning: 'Once this stage is deployed, copy its webhook URL into lambda/public-urls.ts, or deliveries get 401.',
 };
 
-/** Keyed by the preset's export. A preset needs a row only if it has a required option or a test mode. */
+export const RANDOM = 'a random value of 32 characters';
+const CHOSEN_SECRET: Setup = { secret: RANDOM, urlAdvice: 'Give the provider that secret too.' };
+
+/** Keyed by the preset's export. */
 export const SETUPS: Readonly<Record<string, Setup>> = {
   adyen: { secret: "the webhook's HMAC key" },
   awsSns: { type: 'Notification' },
+  bitbucket: CHOSEN_SECRET,
   discord: { type: 'APPLICATION_AUTHORIZED' },
-  github: { secret: 'a long random value', urlAdvice: "Enter the same value as the webhook's secret." },
+  // GitHub's events have no time, but it can resend them for only three days.
+  github: { ...CHOSEN_SECRET, windowDays: 95 },
+  gitlab: {
+    secret:
+      "the signing token. GitLab before 19.0 has only a secret token, which needs `gitlab({ proof: 'secret-token' })`",
+  },
   hmac: {
     options: { value: { header: 'x-signature', id: '$.id', type: '$.type', redelivers: false }, code: 'hmacOptions' },
     blank: {
@@ -49,27 +60,35 @@ export const SETUPS: Readonly<Record<string, Setup>> = {
   },
   hubspot: { secret: "your app's client secret" },
   intercom: { secret: "your app's client secret" },
+  lemonSqueezy: CHOSEN_SECRET,
   meta: {
     options: { value: {}, code: "verifyTokenSha256 === '' ? {} : { verifyTokenSha256 }" },
     blank: {
       file: 'verify-token.ts',
       imports: { entry: 'verifyTokenSha256', app: 'verifyTokenSha256' },
       isUnset: "verifyTokenSha256 === ''",
-      warning: 'Set the hash in lambda/verify-token.ts, or Meta cannot verify the URL.',
+      warning: 'Put the hash of your verify token into lambda/verify-token.ts, or Meta cannot verify the URL.',
     },
     secret: 'the app secret, not the verify token',
   },
-  microsoftGraph: { secret: 'a long random value', urlAdvice: "Pass the secret as the subscription's `clientState`." },
+  microsoftGraph: { secret: RANDOM, urlAdvice: "Pass that secret as the subscription's `clientState`." },
   paypal: {
     options: { value: { mode: 'sandbox' }, code: "{ mode: process.env['STAGE'] === 'live' ? 'live' : 'sandbox' }" },
     type: 'PAYMENT.CAPTURE.COMPLETED',
     urlAdvice: "Events from PayPal's simulator cannot be verified, so use a sandbox payment.",
   },
-  postmark: { urlAdvice: '**Insert your `USER:PASSWORD@` after `https://`,** or events are lost.' },
-  revenueCat: { secret: 'a long random value', urlAdvice: 'Enter the same value as the `Authorization` header.' },
+  postmark: {
+    windowDays: 'forever',
+    urlAdvice: '**Insert your `USER:PASSWORD@` after `https://`,** or events are lost.',
+  },
+  razorpay: CHOSEN_SECRET,
+  revenueCat: { secret: RANDOM, urlAdvice: 'Put that secret into the field for the `Authorization` header.' },
   sendgrid: { type: 'delivered' },
   shopify: { secret: "your app's client secret, or the store's signing secret if you add the webhook in its settings" },
   sslcommerz: { secret: 'the store password' },
+  twilio: { windowDays: 'forever' },
+  twitch: CHOSEN_SECRET,
+  zoom: { secret: 'the secret token' },
 };
 
 /** Providers that people look for under their own names, by the preset that receives them. */
