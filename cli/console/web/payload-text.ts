@@ -64,11 +64,15 @@ export type Match = Readonly<{ at: number; term: string }>;
  * at `batchIndex` among the elements of its depth. Meta nests its events, so otherwise it is the one deepest holder.
  */
 export function findEntry(json: string, eventId: string, batchIndex: number): Match | undefined {
-  const patterns = eventId.split('|').map(toValuePattern);
+  // The ID of a Messenger event ends in its type, which is not in the body.
+  const parts = eventId.replace(/\|(messaging|standby)(\.\w+)?$/, '').split('|');
+  const patterns = parts.map(toValuePattern);
   const byDepth = Map.groupBy(json.matchAll(/^ {2,16}(?=\{$)/gm), ([indent]) => indent);
   const levels = [...byDepth].map(([indent, starts]) =>
     starts.map(({ index }) => {
       const element = json.slice(index, json.indexOf(`\n${indent}}`, index) + 1);
+      const isGroupOfEvents = /"(statuses|messages|messaging|standby)": \[/.test(element);
+      if (isGroupOfEvents) return undefined;
       const [first, ...others] = patterns.map((pattern) => pattern.exec(element));
       return first && !others.includes(null) ? { at: index + first.index, term: first[0] } : undefined;
     }),

@@ -64,6 +64,20 @@ it("finds each of WhatsApp's statuses, although other objects lie at the same de
   expectEntries(JSON.stringify({ entry: [{ changes: [{ value }] }] }), statuses);
 });
 
+it('does not take a WhatsApp change for the status at the same position', () => {
+  const statuses = ['a|sent', 'a|delivered', 'a|read', 'b|delivered'];
+  const listed = statuses.map((id, n) => ({ id: id[0], status: id.slice(2), n }));
+  const changes = [listed.slice(0, 2), listed.slice(2)].map((each) => ({ value: { statuses: each } }));
+
+  expectEntries(JSON.stringify({ entry: [{ changes }] }), statuses);
+});
+
+it('finds a Messenger message, although the type in its ID is not in the body', () => {
+  const messaging = ['m1', 'm2'].map((mid, n) => ({ message: { mid }, n }));
+
+  expectEntries(JSON.stringify({ entry: [{ messaging }] }), ['m1|messaging.message', 'm2|messaging.message']);
+});
+
 it.each(['A', 'body_9c4f'])('finds no entry for %s, which two other entries or none hold', (eventId) => {
   expect(findEntry(JSON.stringify([{ of: 'A' }, { of: 'A' }, {}], null, 2), eventId, 2)).toBeUndefined();
 });
