@@ -1,7 +1,8 @@
 import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
 import { type ProviderProject, RANDOM } from './provider-setup.ts';
 
-const QUEUED = 'Both responses are `queued`, and the worker then drops the duplicate.';
+const QUEUED =
+  'Both responses are `queued`, and the worker then drops the duplicate. If it gets both at once, it logs `in-progress` for one, and drops that one later.';
 
 /** Keeps each `{{if NAME}}…{{end}}` or `{{unless NAME}}…{{end}}` that applies, and replaces each `{{NAME}}`. */
 export function fillReadme(readme: string, project: ProviderProject): string {
