@@ -10,6 +10,7 @@
 
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { whyUnverifiable } from '../../lambda/authoring/preset-problems.ts';
+import { signsUrl } from '../../lambda/authoring/source-conflicts.ts';
 import { DOCTOR_HEADER } from '../../lambda/contract.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
@@ -29,9 +30,11 @@ import { type DeliveryResponse, isBroken, parseResponse } from '../send/response
 import { samplesOf } from '../send/samples-of.ts';
 import { send } from '../send/send.ts';
 import { requireSignable, type SignableSource } from '../send/signable-source.ts';
+import type { Context } from '../toolkit/context.ts';
+import { applicationSources } from '../toolkit/deployed-sources.ts';
 import { type Finding, fail, ok, skip } from './check.ts';
 
-export interface ProbeDeps {
+export interface ProbeDeps extends Pick<Context, 'loadSources'> {
   readonly post: Post;
   readonly clock: Clock;
   readonly chance: Pick<Chance, 'token'>;
@@ -78,10 +81,10 @@ export async function probeSource(deps: ProbeDeps, source: Source, secret: strin
       ),
     ];
   }
-  const signed = await sendOnce(deps, signable, secret, delivery, false);
+  const { response } = await sendSigned(deps, signable, secret, delivery);
   return [
     refused,
-    judge(`${check}, signed`, signed, [
+    judge(`${check}, signed`, response, [
       [source.provider.successStatus, 'ignored'],
       [400, 'malformed'],
     ]),
@@ -103,12 +106,13 @@ export async function probeHandler(
   const delivery = await prepareDelivery({ ...options, source: signable });
   const status = source.provider.successStatus;
   const check = `probe of ${source.name} ${type}`;
-  const first = judge(check, await sendOnce(deps, signable, secret, delivery, false), [
+  const { response, signedAs } = await sendSigned(deps, signable, secret, delivery);
+  const first = judge(check, response, [
     [status, 'processed'],
     [status, 'queued'],
   ]);
   if (first.verdict !== 'ok') return [first];
-  const duplicate = judge(`${check}, copy`, await sendOnce(deps, signable, secret, delivery, false), [
+  const duplicate = judge(`${check}, copy`, await sendOnce(deps, signedAs, secret, delivery, false), [
     [status, 'duplicate'],
     [status, 'queued'],
   ]);
@@ -128,6 +132,24 @@ async function unhandled({ chance, clock }: ProbeDeps, source: SignableSource): 
   const file = isCode ? undefined : buildProbeBody(provider, id, PROBE_TYPE);
   if (!isCode && file === undefined) return undefined;
   return prepareDelivery({ source, type: PROBE_TYPE, id, file, now: clock.now(), uuid });
+}
+
+/**
+ * Sends a signed delivery. If `publicUrl` comes from a CDK token, the deployed snapshot holds only the code's fallback,
+ * so after a 401 this signs the local application's URL. No other failure is repeated, because a handler may have run.
+ */
+async function sendSigned(
+  deps: ProbeDeps,
+  source: SignableSource,
+  secret: string,
+  delivery: PreparedDelivery,
+): Promise<{ readonly response: DeliveryResponse; readonly signedAs: SignableSource }> {
+  const first = { response: await sendOnce(deps, source, secret, delivery, false), signedAs: source };
+  if (first.response.status !== 401 || !signsUrl(source.provider)) return first;
+  const publicUrl = (await applicationSources(deps))?.get(source.name)?.publicUrl;
+  if (publicUrl === undefined || publicUrl === source.publicUrl) return first;
+  const signedAs = { ...source, publicUrl };
+  return { response: await sendOnce(deps, signedAs, secret, delivery, false), signedAs };
 }
 
 async function sendOnce(
