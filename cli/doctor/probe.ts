@@ -32,7 +32,7 @@ import { send } from '../send/send.ts';
 import { requireSignable, type SignableSource } from '../send/signable-source.ts';
 import type { Context } from '../toolkit/context.ts';
 import { applicationSources } from '../toolkit/deployed-sources.ts';
-import { type Finding, fail, ok, skip } from './check.ts';
+import { type Finding, fail, ok, skip, warn } from './check.ts';
 
 export interface ProbeDeps extends Pick<Context, 'loadSources'> {
   readonly post: Post;
@@ -44,6 +44,9 @@ export interface ProbeDeps extends Pick<Context, 'loadSources'> {
 
 /** A source name that is unlikely to be in use. */
 const NO_SOURCE = 'oncehook-doctor-probe';
+
+/** The `publicUrl` of a project from `init --provider`, until its owner enters one. No provider signs it. */
+const UNSET_URL = 'https://not-set.invalid';
 
 export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Promise<readonly Finding[]> {
   const headers = { 'content-type': 'application/json', [DOCTOR_HEADER]: '1' };
@@ -81,14 +84,14 @@ export async function probeSource(deps: ProbeDeps, source: Source, secret: strin
       ),
     ];
   }
-  const { response } = await sendSigned(deps, signable, secret, delivery);
-  return [
-    refused,
-    judge(`${check}, signed`, response, [
-      [source.provider.successStatus, 'ignored'],
-      [400, 'malformed'],
-    ]),
-  ];
+  const { response, signedAs } = await sendSigned(deps, signable, secret, delivery);
+  const signed = judge(`${check}, signed`, response, [
+    [source.provider.successStatus, 'ignored'],
+    [400, 'malformed'],
+  ]);
+  if (signed.verdict !== 'ok' || signedAs.publicUrl !== UNSET_URL) return [refused, signed];
+  const advice = "Enter this stage's URL in lambda/public-urls.ts, and deploy again.";
+  return [refused, warn(signed.check, `publicUrl is not set, so the provider's deliveries get 401. ${advice}`)];
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Some providers sign the URL. The template's snapshot, the local code and the function can each have a different one. */
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../../cli/doctor/check.ts';
+import { publicUrl as FALLBACK } from '../../../../cli/init/provider/lambda/public-urls.ts';
 import { decodeSource, encodeSource } from '../../../../lambda/authoring/source-snapshot.ts';
 import type { Post } from '../../../../lambda/core/http.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
@@ -11,7 +12,6 @@ import { createReceiver } from '../../../support/receiver.ts';
 
 const LIVE = 'https://live.example/in';
 const TEST = 'https://test.example/in';
-const FALLBACK = 'https://not-set.invalid';
 const WITH_PASSWORD = 'https://a:b@live.example/in';
 const SECRETS = { shop: ['ab'.repeat(32)] };
 
@@ -108,4 +108,10 @@ it('doctor reports the 401 if the application cannot be loaded for its URL', asy
   const { doctor } = await aStack(square(), 'payment.updated', { snapshot: FALLBACK, running: LIVE });
 
   expect(await doctor()).toEqual({ code: 1, verdicts: ['fail', 'fail'], requests: 1, applied: 0 });
+});
+
+it("doctor warns if a generated project's URL was never deployed, although the probe is accepted", async () => {
+  const { doctor } = await aStack(twilio(), 'message.received', { snapshot: FALLBACK, local: TEST, running: FALLBACK });
+
+  expect(await doctor()).toMatchObject({ code: 0, verdicts: ['warn', 'ok', 'ok'] });
 });
