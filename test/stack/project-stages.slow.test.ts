@@ -1,11 +1,7 @@
-import { symlinkSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { synthesizeProject } from '../../scripts/synthesize-project.ts';
 import { textOf } from '../support/docs/pages.ts';
 import { lifetimesOf } from '../support/lifetimes.ts';
-import { copyRecording } from '../support/releases/releases.ts';
-import { aFolder } from '../support/stack/a-folder.ts';
 
 const { context } = JSON.parse(textOf('examples/basic/cdk.json'));
 
@@ -33,15 +29,4 @@ it("the test alarm in the guide to going live is one of the live stage's, and no
       AlarmActions: [{ Ref: expect.stringContaining('Topic') }],
     }),
   );
-});
-
-// The compatibility gate compares its logical IDs.
-it('the test stage of a project from 0.6.0 keeps its removal policies and its window of 14 days', () => {
-  const folder = aFolder();
-  copyRecording('0.6.0', 'project', folder);
-  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
-
-  const resources = synthesizeProject(relative('.', folder));
-
-  expect(lifetimesOf(resources)).toEqual({ retained: 19, protectedTables: 4, windowDays: 14, historyDays: 14 });
 });

@@ -1,30 +1,9 @@
-/** Reads the public surface of a checkout. The recorder runs this on a release, and the gate on the working tree. */
+/** Lists what a deployment must keep of a CDK app's stack. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Template } from 'aws-cdk-lib/assertions';
-import { type ApiMembers, readApiMembers } from '../../../packages/reference/api-members.ts';
-import { PUBLIC_MODULES } from '../../../scripts/package-manifest.ts';
-
-export const apiOf = (checkout: string): ApiMembers =>
-  readApiMembers(
-    checkout,
-    Object.fromEntries(Object.entries(PUBLIC_MODULES).filter(([, file]) => existsSync(join(checkout, file)))),
-  );
-
-/** Lists the names of a checkout's settings, metrics and log fields. */
-export async function namesOf(checkout: string): Promise<string[]> {
-  const { METRICS, LOG_FIELDS, OUTCOME_MESSAGE, OUTCOME_HEADER } = await import(join(checkout, 'lambda/contract.ts'));
-  const { SETTINGS, APP_SETTINGS } = await import(globSync(join(checkout, 'lib/**/known-settings.ts'))[0] ?? '');
-  return [
-    ...Object.keys({ ...APP_SETTINGS, ...SETTINGS }).map((name) => `setting ${name}`),
-    ...Object.values(METRICS).map((name) => `metric ${name}`),
-    ...Object.values(LOG_FIELDS).map((name) => `log field ${name}`),
-    `log message ${OUTCOME_MESSAGE}`,
-    `header ${OUTCOME_HEADER}`,
-  ];
-}
 
 const STATEFUL = /^AWS::(DynamoDB::\w*Table|SQS::Queue|S3::Bucket|SecretsManager::Secret|ApiGatewayV2::Api)$/;
 
