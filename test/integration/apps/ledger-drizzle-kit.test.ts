@@ -1,10 +1,11 @@
 /** Runs Drizzle Kit on `stripe-postgres`, and on an application that shares its database. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { root, textOf } from '../../support/docs/pages.ts';
+import { textOf } from '../../support/docs/pages.ts';
 import { shell } from '../../support/packages/shell.ts';
+import { codeOfTemplate } from '../../support/payments/template.ts';
 import { runSql } from '../../support/postgres/fixture.ts';
 import { startServers, urlOf } from '../../support/postgres/servers.ts';
 
@@ -17,8 +18,9 @@ const write = (file: string, text: string): void => writeFileSync(join(folder, f
 
 beforeAll(async () => {
   const { pg, 'drizzle-orm': orm } = JSON.parse(textOf(`${TEMPLATE}/package.json`)).dependencies;
-  for (const part of ['bin', 'drizzle', 'lambda']) {
-    cpSync(join(root, TEMPLATE, part), join(folder, part), { recursive: true });
+  for (const [file, text] of Object.entries(codeOfTemplate('stripe-postgres'))) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    write(file, text);
   }
   write('package.json', JSON.stringify({ type: 'module', dependencies: { pg, 'drizzle-orm': orm } }));
   await run('npm install --ignore-scripts drizzle-kit');

@@ -6,7 +6,7 @@ import { migrate } from 'drizzle-orm/node-postgres/migrator';
 import { Client } from 'pg';
 import { generate } from 'selfsigned';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { paid } from '../../../examples/stripe-postgres/test/scenarios.ts';
+import { paid } from '../../../examples/stripe-credits/test/scenarios.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { copyTemplate, importApp } from '../../support/payments/template.ts';
 import { writeProject } from '../../support/postgres/guide.ts';

@@ -1,14 +1,19 @@
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { globSync } from 'node:fs';
+import { TEMPLATES, type TemplateName } from '../../../cli/base/templates.ts';
+import { readTemplate } from '../../../cli/terminal/create-project.ts';
 import { root } from '../docs/pages.ts';
 import { writeProject } from '../postgres/guide.ts';
 
+/** A template's code, tests and migrations, by their paths in a project. */
+export const codeOfTemplate = (name: TemplateName): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(readTemplate(root, TEMPLATES[name])).filter(([file]) =>
+      /^(app|bin|drizzle|lambda|test)\//.test(file),
+    ),
+  );
+
 /** Copies a template's code, tests and migrations to a folder from which a test can import them. */
-export function copyTemplate(name: string): string {
-  const cwd = join(root, 'examples', name);
-  const files = globSync('{app,bin,drizzle,lambda,test}/**/*.{json,sql,ts}', { cwd });
-  return writeProject(Object.fromEntries(files.map((file) => [file, readFileSync(join(cwd, file), 'utf8')])));
-}
+export const copyTemplate = (name: TemplateName): string => writeProject(codeOfTemplate(name));
 
 /** The keys of the tables of `stripe-credits`. */
 export const LEDGER_TABLES = {

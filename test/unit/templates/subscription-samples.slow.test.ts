@@ -14,7 +14,7 @@ const ordersOf = <Item>(items: readonly Item[]): Item[][] =>
     : items.flatMap((item, n) => ordersOf(items.toSpliced(n, 1)).map((rest) => [item, ...rest]));
 
 /** Copies a ledger, and edits it as the guide to subscriptions says. */
-function withInvoices(template: string): string {
+function withInvoices(template: (typeof LEDGERS)[number]): string {
   const project = copyTemplate(template);
   const files = invoiceFiles(template, (file) => readFileSync(`${project}/${file}`, 'utf8'));
   for (const [file, code] of Object.entries(files)) writeFileSync(`${project}/${file}`, code);
