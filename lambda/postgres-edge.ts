@@ -3,7 +3,7 @@
  * often imports the application's database module, so nothing here fails on import: only running a transaction does.
  */
 import { UserError } from './core/user-error.ts';
-import type { PostgresWithRoutes } from './extensions/postgres/define.ts';
+import type { Postgres } from './extensions/postgres/define.ts';
 import type { nestInterceptor as nodeInterceptor } from './extensions/postgres/route/nest-interceptor.ts';
 import type { Database } from './extensions/postgres/transaction/database.ts';
 
@@ -42,7 +42,7 @@ export const outsideTransaction = async <T>(run: () => T | PromiseLike<T>): Prom
 export const nestInterceptor: typeof nodeInterceptor = { intercept: (_context, next) => next.handle() };
 
 /** Declares a database whose routes and handlers reject when they are called. */
-export const postgres = (): Record<keyof PostgresWithRoutes<never>, () => unknown> => ({
+export const postgres = (): Record<keyof Postgres<never>, () => unknown> => ({
   handler: () => refuse,
   consumer: () => refuse,
   route: () => refuse,

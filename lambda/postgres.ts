@@ -14,13 +14,13 @@ export {
   type Postgres,
   type PostgresOptions,
   type PostgresWithRoutes,
+  type PostgresWithTopics,
   postgres,
 } from './extensions/postgres/define.ts';
 export type { PrepareWork, SqlConsumerWork, SqlPhases, SqlWork } from './extensions/postgres/handler/types.ts';
 export { toJsonb } from './extensions/postgres/jsonb.ts';
 export { nestInterceptor } from './extensions/postgres/route/nest-interceptor.ts';
 export type { RouteOptions } from './extensions/postgres/route/options.ts';
-export type { PostgresWithTopics } from './extensions/postgres/topic-consumer.ts';
 export { afterCommit } from './extensions/postgres/transaction/after-commit.ts';
 export type { Database, SqlQuery, SqlRow, TransactionOptions } from './extensions/postgres/transaction/database.ts';
 export { outsideTransaction } from './extensions/postgres/transaction/outside-transaction.ts';

@@ -2,7 +2,7 @@
  * Finds the parts of a preset that cannot work. Synthesis warns about them, and `send` and `doctor` refuse a scheme that
  * has one. Nothing throws at import, because that would stop the receiver's other sources.
  */
-import { hasCapitals, headerNamesIn, identifyingPartsOf } from '../providers/engine/header-case.ts';
+import { headerNamesIn, identifyingPartsOf } from '../providers/engine/header-case.ts';
 import { parseHeaderName } from '../providers/engine/location.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { SignatureScheme } from '../providers/engine/scheme.ts';
@@ -21,8 +21,6 @@ export function whyUnverifiable({ scheme }: AnyPreset): string | undefined {
   const names = headerNamesIn(scheme);
   const problems = [
     ...invalidNames(names),
-    // Only a preset that `definePreset` did not build, or that an earlier release deployed, has such a name.
-    ...names.filter(hasCapitals).map((name) => `The header name ${name} must be lower case.`),
     ...(scheme.kind === 'token' ? failed([[names.length === 0, 'The scheme has no header.']]) : []),
     ...(scheme.kind === 'code' || scheme.kind === 'token' ? [] : signatureProblems(scheme)),
   ];
@@ -50,11 +48,11 @@ function signatureProblems({ header, field, format, signed, idHeader, timestamp 
   ]);
 }
 
-/** Explains why a URL check would never be answered. Synthesis fails for it, because no earlier release has such a check. */
+/** Explains why a URL check would never be answered. Synthesis fails for it. */
 export function whyUnanswerable({ name, provider: { handshake = [] } }: Source): readonly string[] {
   return handshake.flatMap((check) =>
-    check.kind === 'echo-header' && (hasCapitals(check.header) || !check.header.includes('challenge'))
-      ? `source ${JSON.stringify(name)}: the URL check cannot echo ${check.header}. The header's name must be lower case and contain "challenge", so that no credential is revealed`
+    check.kind === 'echo-header' && !check.header.includes('challenge')
+      ? `source ${JSON.stringify(name)}: the URL check cannot echo ${check.header}. The header's name must contain "challenge", so that no credential is revealed`
       : [],
   );
 }
@@ -63,19 +61,13 @@ export function whyUnanswerable({ name, provider: { handshake = [] } }: Source):
 export function presetProblems({ provider }: Source): readonly string[] {
   const { scheme, body, id, type, defaultType, classify, batch, headers } = provider;
   const identifying = headerNamesIn(identifyingPartsOf(provider));
-  const unmatched = [...new Set([...identifying, ...headers])].filter(hasCapitals);
-  const unlisted = identifying.filter((name) => !hasCapitals(name) && !headers.includes(name));
+  const unlisted = identifying.filter((name) => !headers.includes(name));
   const needsType = defaultType === undefined && classify === undefined;
   const readsFields = batch !== undefined || [...id, ...(needsType ? type : [])].flat().some((at) => 'json' in at);
-  const retries = 'Events can then get other IDs, so that a retry from before the change is applied again.';
   return [
     whyUnverifiable(provider) ?? [],
     invalidNames([...new Set([...identifying, ...headers, ...headerNamesIn(provider.handshake)])]),
     failed([
-      [
-        unmatched.length > 0,
-        `No header matches ${unmatched.join(', ')}. Use lower case, but never list a credential. ${retries}`,
-      ],
       [
         needsType && type.length === 0,
         'Every event is rejected, because no event has a type. Set type or defaultType.',
@@ -90,7 +82,7 @@ export function presetProblems({ provider }: Source): readonly string[] {
         `A large batch is split after it is queued, when only the listed headers are left. Add ${unlisted.join(', ')} to headers.`,
       ],
       [
-        provider.unnamed === 'delivery' && headerNamesIn(provider.eventTime).some((name) => !hasCapitals(name)),
+        provider.unnamed === 'delivery' && headerNamesIn(provider.eventTime).length > 0,
         "With unnamed 'delivery' and a time from a header, equal bodies are duplicates whatever their time. Remove eventTime.",
       ],
     ]),

@@ -1,8 +1,6 @@
 import type { EventRule } from '../core/handler/handler.ts';
 import type { RateLimit, RuleLimit } from '../core/handler/rate-limit.ts';
 import { anyThat, type OptionRule, optional, readOptions } from '../core/options.ts';
-import { fieldsOf } from '../core/unknown-value.ts';
-import { usesOwn } from './serialize-helper.ts';
 
 /** The lowest rate. With less, hardly any waiting event would get its turn before it is parked. */
 const ONE_A_DAY = 1 / 86_400;
@@ -30,15 +28,6 @@ export function rateLimitOption(input: 'event' | 'message'): OptionRule<object |
 
 /** Validates the `rateLimit` of a source or a rule. */
 export const RATE_LIMIT: OptionRule<object | undefined> = rateLimitOption('event');
-
-/**
- * Whether a rule's `rateLimit` is a member of its class instead of the option. Rule classes could use that name before
- * the option existed. A getter that the class reads itself is not evaluated, because it may need a running event.
- */
-export function hasHelperNamedRateLimit(rule: object): boolean {
-  if (!('rateLimit' in rule) || Object.hasOwn(rule, 'rateLimit')) return false;
-  return usesOwn(rule, 'rateLimit') || !('perSecond' in fieldsOf(rule.rateLimit));
-}
 
 /** Returns the rule's own limit, or else its source's. */
 export function limitOf(

@@ -1,6 +1,6 @@
 import { anyThat, type OptionRule, oneOf, optional, readOptions } from '../core/options.ts';
 import { memberAt } from '../core/unknown-value.ts';
-import { hasHelperNamedRateLimit, RATE_LIMIT } from './rate-limit.ts';
+import { RATE_LIMIT } from './rate-limit.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { STRICTNESS } from './strictness.ts';
 
@@ -13,7 +13,7 @@ export function ruleProblems(entry: unknown): readonly string[] {
   if (typeof entry !== 'object' || entry === null || Array.isArray(entry)) return ['needs a handler'];
   const order: unknown = Reflect.get(entry, 'order');
   const inOrder = order === undefined ? [] : readOptions(order, ORDER).problems;
-  return [...readOptions(entry, optionsOfRule(entry)).problems, ...inOrder.map((problem) => `order: ${problem}`)];
+  return [...readOptions(entry, RULE_OPTIONS).problems, ...inOrder.map((problem) => `order: ${problem}`)];
 }
 
 const FUNCTION = anyThat('a function of the event', (given): given is object => typeof given === 'function');
@@ -26,7 +26,8 @@ const SCOPE = anyThat(
 
 const ORDER = { resource: FUNCTION, sequence: FUNCTION, tie: oneOf('drop', 'apply'), scope: optional(SCOPE) };
 
-const RULE = {
+/** The options of a rule. */
+export const RULE_OPTIONS = {
   handle: FUNCTION,
   order: optional(ANYTHING),
   serialize: optional(FUNCTION),
@@ -35,12 +36,6 @@ const RULE = {
   onConditionFailed: oneOf('fail', 'rerun'),
   schema: optional(anyThat('a Standard Schema, with ~standard.validate', isStandardSchema)),
 };
-
-/** The options that this rule can have. */
-export function optionsOfRule(rule: object): Readonly<Record<string, OptionRule<unknown>>> {
-  const { rateLimit: _, ...others } = RULE;
-  return hasHelperNamedRateLimit(rule) ? others : RULE;
-}
 
 /** @see https://standardschema.dev */
 function isStandardSchema(given: unknown): given is object {

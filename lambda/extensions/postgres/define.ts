@@ -5,10 +5,9 @@ import {
   type ConsumerOptions,
   onceConsumer,
 } from '../../authoring/once-consumer.ts';
-import { declaredLimit } from '../../authoring/topic-map.ts';
 import type { Handler, HandlerAnswer, JsonValue, WebhookEvent } from '../../core/handler/handler.ts';
 import { Permanent } from '../../core/handler/handler-errors.ts';
-import type { HandlerOptions } from '../../core/handler/hooks.ts';
+import type { ConsumedPayloads } from '../../core/handler/topics.ts';
 import { anyThat, choiceOf, optional, readOptions, textOf, withDefault } from '../../core/options.ts';
 import { UserError } from '../../core/user-error.ts';
 import { createHealthCheck } from './handler/health.ts';
@@ -19,7 +18,7 @@ import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler/types.ts';
 import { createNodeRoute } from './route/node-route.ts';
 import type { RouteOptions } from './route/options.ts';
 import { createRoute } from './route/route.ts';
-import { isTopicMap, type PostgresWithTopics } from './topic-consumer.ts';
+import { isTopicMap, type SqlTopics } from './topic-consumer.ts';
 import { createConnection } from './transaction/connection.ts';
 import type { Database } from './transaction/database.ts';
 import { DEFAULT_SCHEMA } from './transaction/schema.ts';
@@ -44,23 +43,8 @@ export interface PostgresOptions {
   readonly ignoreWarnings?: readonly SqlWarning[];
 }
 
-type Route = <Incoming extends Request, Rest extends unknown[]>(
-  handler: (request: Incoming, ...rest: Rest) => Response | Promise<Response>,
-  options: RouteOptions,
-) => (request: Incoming, ...rest: Rest) => Promise<Response>;
-
-type Boxed<Members> = { [Name in keyof Members]: [Members[Name]] };
-
-/**
- * An optional `route` member whose type does not include `undefined`. Older implementations of `Postgres` lack `route`,
- * and its callers do not check for it, so both must compile. Inferring the member through a mapped type achieves that.
- * The alternative with `void` keeps `Pick` and `Readonly` from adding `undefined` again.
- */
-// biome-ignore lint/suspicious/noConfusingVoidType: `undefined` would make the member uncallable.
-type OptionalRoute = { route?: [Route | (Route & void)] } extends Boxed<infer Members> ? Members : never;
-
 /** Creates handlers and consumers that commit to one PostgreSQL database. `Tx` is the type of `work.tx`. */
-export interface Postgres<Tx> extends OptionalRoute {
+export interface Postgres<Tx> {
   /**
    * Creates an event handler whose SQL writes and messages commit once, atomically. Use it directly under `on` or as a
    * rule's `handle`; do not call it from another handler.
@@ -73,32 +57,37 @@ export interface Postgres<Tx> extends OptionalRoute {
   /** Creates an outbox consumer whose SQL writes commit once per message. Use it in place of `onceConsumer`. */
   consumer<Payload = JsonValue>(
     apply: (message: ConsumedMessage<Payload>, work: SqlConsumerWork<Tx>) => HandlerAnswer,
-    options?: HandlerOptions & Pick<ConsumerOptions, 'retryFor'>,
+    options?: Omit<ConsumerOptions, 'onConditionFailed'>,
   ): Consumer<Payload>;
   /** Creates an outbox consumer that makes remote calls before its transaction opens. */
   consumer<Payload = JsonValue, Prepared = unknown>(
     phases: SqlPhases<ConsumedMessage<Payload>, SqlConsumerWork<Tx>, Prepared>,
-    options?: HandlerOptions & Pick<ConsumerOptions, 'retryFor'>,
+    options?: Omit<ConsumerOptions, 'onConditionFailed'>,
   ): Consumer<Payload>;
+  /**
+   * Creates an outbox consumer with a SQL handler for each topic. A message of another topic is parked as `no-handler`.
+   * In a topic's `{ prepare, apply }`, annotate the last parameter of `apply`, whose type is not inferred.
+   * For a lock or a rate limit, write a topic as `{ serialize, rateLimit, handle }`, as in `onceConsumer`.
+   */
+  consumer(
+    handlers: SqlTopics<Tx>,
+    options?: Omit<ConsumerOptions, 'onConditionFailed'>,
+  ): Consumer<ConsumedPayloads[keyof ConsumedPayloads]>;
   /**
    * For tests: creates Oncehook's tables in `database` and uses it, without server-side timeouts, until the returned
    * function is called. `testReceiver` calls this for its `postgres` option.
    */
   override(database: Database<unknown>, options?: { readonly checkConnect?: boolean | undefined }): Promise<() => void>;
-}
-
-/**
- * The return type of {@link postgres}. It is separate from {@link Postgres}, so that existing implementations of that
- * interface need no new members.
- */
-export interface PostgresWithRoutes<Tx> extends Postgres<Tx> {
   /**
    * Wraps an application's Fetch API route, so that its SQL writes commit once for each event that `forward` sends. They
    * commit only with a 2xx response. The adapter's client must be wrapped in `ambient`.
    *
    * @example export const POST = db.route(existingPost, { secret: process.env.STRIPE_WEBHOOK_SECRET });
    */
-  route: Route;
+  route<Incoming extends Request, Rest extends unknown[]>(
+    handler: (request: Incoming, ...rest: Rest) => Response | Promise<Response>,
+    options: RouteOptions,
+  ): (request: Incoming, ...rest: Rest) => Promise<Response>;
   /**
    * Like `route`, for the `(req, res, next?)` handlers of Express, Fastify, NestJS and the Next.js Pages Router. The
    * transaction commits when the handler has ended a 2xx response and its promise has resolved, and only then is the
@@ -113,6 +102,12 @@ export interface PostgresWithRoutes<Tx> extends Postgres<Tx> {
     options: RouteOptions,
   ): (this: This, req: Req, res: Res, ...rest: Rest) => Promise<void>;
 }
+
+/** Another name of {@link Postgres}. */
+export type PostgresWithRoutes<Tx> = Postgres<Tx>;
+
+/** Another name of {@link Postgres}. */
+export type PostgresWithTopics<Tx> = Postgres<Tx>;
 
 const OPTIONS = {
   schema: withDefault(
@@ -147,7 +142,7 @@ const OPTIONS = {
 export function postgres<Tx>(
   connect: () => Database<Tx> | Promise<Database<Tx>>,
   options: PostgresOptions = {},
-): PostgresWithTopics<Tx> & PostgresWithRoutes<Tx> {
+): Postgres<Tx> {
   if (typeof connect !== 'function') {
     throw new UserError('postgres() takes a function that returns an adapter: postgres(() => fromPg(new Pool()))');
   }
@@ -176,7 +171,7 @@ export function postgres<Tx>(
       );
     const handlers = Object.entries(definition).map(([topic, each]) => {
       if (typeof each !== 'object' || each === null) return [topic, handler(each)];
-      const rateLimit = declaredLimit(each);
+      const { rateLimit } = each;
       if ((each.handle ?? each.serialize ?? rateLimit) === undefined) return [topic, handler(each)];
       // A copy of a class's instance has no methods or getters, so the topic would lose its lock or its limit.
       const [serialize, handle] = [each.serialize, each.handle].map((member) =>

@@ -1,10 +1,9 @@
 /**
  * Converts the header names of a user's preset to lower case, as requests have them.
  *
- * Until 0.4.0, a name with capitals matched no header. A preset that received events all the same identified them without
- * that header, for example by their body hash, and the source's functions never saw it. Reading the header now would give
- * a retry another ID or `alsoOnce` name than its first delivery, and apply it twice. So such a preset keeps those names as
- * written, and synthesis reports them. A preset that rejected every delivery has nothing to keep.
+ * A name with capitals matches no header. A deployed preset that can receive events all the same has identified them
+ * without that header, for example by their body hash. Reading the header would give a retry another ID or `alsoOnce`
+ * name than its first delivery, and apply it twice. So such names are not converted, and `defineSources` refuses them.
  */
 import { AUTHENTICATING } from './location.ts';
 import type { AnyPreset } from './preset.ts';
@@ -52,9 +51,9 @@ export const identifyingPartsOf = ({ id, type, eventTime, earlierIdRules }: AnyP
 
 const lower = (name: string): string => name.toLowerCase();
 
-export const hasCapitals = (name: string): boolean => name !== lower(name);
+const hasCapitals = (name: string): boolean => name !== lower(name);
 
-/** Whether release 0.4.0 could receive no event for the preset. */
+/** Whether the preset can have received no event with its names as they are written, so that it has no IDs to keep. */
 function rejectedEverything({ scheme, type, defaultType, classify }: AnyPreset): boolean {
   const isUnmatched = (part: unknown): boolean => headerNamesIn(part).some(hasCapitals);
   const isSigned = scheme.kind !== 'code' && scheme.kind !== 'token';
@@ -97,4 +96,19 @@ export const CONVERT_HEADERS: unique symbol = Symbol.for('oncehook.convertHeader
 export function convertHeaders(preset: AnyPreset): AnyPreset {
   const convert: unknown = Reflect.get(preset, CONVERT_HEADERS);
   return typeof convert === 'function' ? convert(preset) : preset;
+}
+
+/** Reports the names that still have capitals after {@link convertHeaders}, with the change that keeps the events' IDs. */
+export function headerCaseProblems(preset: AnyPreset): readonly string[] {
+  const { scheme, otherSignatures, handshake, headers = [], tagHeaders = [], retryHeaders = {} } = preset;
+  const located = headerNamesIn([identifyingPartsOf(preset), scheme, otherSignatures, handshake]);
+  const names = [...new Set([...located, ...headers, ...tagHeaders, ...Object.keys(retryHeaders)])].filter(hasCapitals);
+  if (names.length === 0) return [];
+  return [
+    `no header matches ${names.join(', ')}, because header names must be lower case. ` +
+      'If the source has never received an event, write them in lower case, but never list a credential in headers. ' +
+      'Otherwise a retry could get another ID and be applied twice. To keep the IDs, remove each entry that has such ' +
+      'a name from id, type, eventTime.from, headers and retryHeaders, and from those lists in earlierIdRules, even if ' +
+      'that leaves []. Use lower case in the other fields',
+  ];
 }

@@ -4,25 +4,18 @@ export interface TypedBodies<Bodies> {
 }
 
 /** Maps a union of events that name their own `type`, such as `Stripe.Event`, by that type. */
-export type BodiesByType<Event extends { readonly type: string }, Fallback = AnyBodies> = UnlessErased<
+export type BodiesByType<Event extends { readonly type: string }> = UnlessErased<
   Event,
   { readonly type: string },
-  { [Each in Event as Each['type']]: Each },
-  Fallback
+  { [Each in Event as Each['type']]: Each }
 >;
-
-/** For a preset that had no type parameter in release 0.3.0, so that `ReturnType<typeof svix>` is still an untyped preset. */
-export type BodiesIfTyped<Event extends { readonly type: string }> = BodiesByType<Event, Record<never, never>>;
 
 /**
  * Falls back to untyped bodies if `Event` is only its constraint, as happens in `ReturnType<typeof stripe>`. Each
  * handler then declares its own body type.
  */
-type UnlessErased<Event, Constraint, Bodies, Fallback = AnyBodies> = [Constraint, keyof Event] extends [
-  Event,
-  keyof Constraint,
-]
-  ? Fallback
+type UnlessErased<Event, Constraint, Bodies> = [Constraint, keyof Event] extends [Event, keyof Constraint]
+  ? AnyBodies
   : Bodies;
 
 // biome-ignore lint/suspicious/noExplicitAny: only `any` accepts every handler

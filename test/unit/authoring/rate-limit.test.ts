@@ -41,17 +41,4 @@ describe('the rateLimit option', () => {
 
     expect(sources.get('shop')?.rules.get('invoice.paid')?.limit).toMatchObject({ perSecond: 2, rule: 'invoice.paid' });
   });
-
-  it('is not confused with a method of that name in a rule class', () => {
-    class Throttled implements EventRule {
-      async handle(): Promise<void> {
-        await this.rateLimit(2);
-      }
-      async rateLimit(_perSecond: number): Promise<void> {}
-    }
-
-    const sources = defineSources({ shop: { provider: stripe(), on: { '*': new Throttled() } } });
-
-    expect(sources.get('shop')?.rules.get('*')?.limit).toBeUndefined();
-  });
 });

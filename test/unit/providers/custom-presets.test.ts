@@ -35,6 +35,8 @@ async function deliver(provider: AnyPreset, headers: Record<string, string>, bod
   return { statusCode, event: seen[0], rejection: receiver.rejections[0], outcome: receiver.outcomes[0] };
 }
 
+const define = (provider: AnyPreset) => defineSources({ shop: { provider, on } });
+
 const problemsOf = (provider: AnyPreset, more: object = {}) =>
   describeSources(defineSources({ shop: { provider, on, ...more } }))[0]?.presetProblems ?? [];
 
@@ -99,14 +101,38 @@ describe('a capitalized header name', () => {
     expect([event?.id, event?.type]).toEqual(['h1', 'refunded']);
   });
 
-  it('keeps the IDs and types of a preset that 0.4.0 accepted events for, and is reported', async () => {
-    const provider = aCustomPreset({ ...inHeaders, defaultType: 'event' });
+  type Changes = Parameters<typeof aCustomPreset>[0];
+  const [byId, byType] = [{ json: ['id'] }, { json: ['type'] }];
 
-    const { event, outcome } = await deliver(provider, signed);
+  // Each expected event is what release 0.23.1 made of the preset with capitals.
+  it.each<[string, Changes, Changes, object]>([
+    ['X-Id', { id: [{ header: 'X-Id' }] }, { id: [] }, { id: BODY_HASH }],
+    ['X-Id', { id: [{ header: 'X-Id' }, byId] }, { id: [byId] }, { id: 'e1' }],
+    ['X-Id', { id: [[{ header: 'X-Id' }, byId]] }, { id: [] }, { id: BODY_HASH }],
+    ['X-Type', { type: [[{ header: 'X-Type' }], [byType]] }, { type: [[byType]] }, { type: 'paid' }],
+    ['X-Type', { type: inHeaders.type, defaultType: 'event' }, { type: [], defaultType: 'event' }, { type: 'event' }],
+    [
+      'X-Time',
+      { eventTime: { from: { header: 'X-Time' }, unit: 's' } },
+      { eventTime: { from: [], unit: 's' } },
+      { id: 'e1', occurredAt: undefined },
+    ],
+    [
+      'X-Id',
+      { earlierIdRules: [{ version: 2, id: [{ header: 'X-Id' }] }] },
+      { earlierIdRules: [{ version: 2, id: [] }] },
+      { id: 'e1' },
+    ],
+    ['X-Shop', { headers: ['X-Shop', 'x-id'] }, { headers: ['x-id'] }, { headers: { 'x-id': 'h1' } }],
+    ['X-Time', { retryHeaders: { 'X-Time': null } }, { retryHeaders: {} }, { headers: {} }],
+  ])('refuses %s in %j, and removing that entry keeps the event', async (name, capitalized, removed, expected) => {
+    expect(() => define(aCustomPreset(capitalized))).toThrow(
+      new RegExp(`source "shop": no header matches ${name},.*remove each entry`),
+    );
 
-    expect([event?.id, event?.type]).toEqual([BODY_HASH, 'event']);
-    expect(outcome).toMatchObject({ warnings: ['missing-id'] });
-    expect(problemsOf(provider)).toEqual([expect.stringMatching(/X-Id, X-Type.*lower case.*applied again/)]);
+    const { event } = await deliver(aCustomPreset(removed), signed);
+
+    expect(event).toEqual(expect.objectContaining(expected));
   });
 
   it('works in the lists of headers, in other signatures and in a URL check', async () => {
@@ -129,24 +155,14 @@ describe('a capitalized header name', () => {
     expect(problemsOf(provider)).toEqual([]);
   });
 
-  it('shows no new header to the code of a preset that 0.4.0 accepted events for, and is reported', async () => {
-    const provider = aCustomPreset({ headers: ['X-Shop', 'x-id'], retryHeaders: { 'X-Time': null } });
-    const id = ({ headers }: { headers: Record<string, string> }) => `${headers['x-shop']}:${headers['x-id']}`;
-
-    const { event } = await deliver(provider, signed, BODY, { id });
-
-    expect([event?.id, event?.headers]).toEqual(['undefined:h1', { 'x-id': 'h1' }]);
-    expect(problemsOf(provider)).toEqual([expect.stringContaining('No header matches X-Shop, X-Time')]);
-  });
-
   it.each([
     ['a type', { type: [] }, { defaultType: 'event' }],
     ['a scheme', { scheme: hmacScheme({ header: 'X-S' }) }, { scheme: hmacScheme({ header: 'x-s' }) }],
-  ])('keeps the IDs of a copy that gives an unusable preset %s', async (_part, unusable, changes) => {
+  ])('is refused in a copy that gives an unusable preset %s', (_part, unusable, changes) => {
     const copy = { ...aCustomPreset({ id: inHeaders.id, ...unusable }), ...changes };
 
-    expect((await deliver(copy, signed)).event?.id).toBe(BODY_HASH);
-    expect((await deliver(aCustomPreset(copy), signed)).event?.id).toBe(BODY_HASH);
+    expect(() => define(copy)).toThrow('no header matches X-Id,');
+    expect(() => define(aCustomPreset(copy))).toThrow('no header matches X-Id,');
   });
 
   it('lets the id function see a header that a copy of the preset lists in lower case', async () => {
@@ -156,21 +172,27 @@ describe('a capitalized header name', () => {
     expect((await deliver(copy, signed, BODY, { id })).event?.id).toBe('acme');
   });
 
-  it('does not start to expose the header that a verifier may compare with the secret', async () => {
+  it('is refused in headers if a verifier may compare that header with the secret', () => {
     const scheme = { kind: 'code', requires: ['X-Token'], secret: TOKEN.secret, verify } as const;
 
-    const { event } = await deliver(aCustomPreset({ scheme, headers: ['X-Token'] }), { 'x-token': SECRET });
-
-    expect(event?.headers).toEqual({});
+    expect(() => define(aCustomPreset({ scheme, headers: ['X-Token'] }))).toThrow('no header matches X-Token,');
   });
 
-  it('does not start to expose a credential that is listed in headers', async () => {
+  it('is refused in headers if it names a credential', () => {
     const provider = aCustomPreset({ scheme: { ...TOKEN, header: 'X-Token' }, headers: ['X-Token', 'Cookie'] });
 
-    const { event } = await deliver(provider, { 'x-token': SECRET, cookie: 'a=b' });
+    expect(() => define(provider)).toThrow('no header matches X-Token, Cookie,');
+  });
 
-    expect(JSON.stringify(event?.headers)).not.toMatch(/token|cookie/i);
-    expect(problemsOf(provider)).toEqual([expect.stringContaining('X-Token, Cookie')]);
+  it.each<Partial<AnyPreset>>([
+    { id: [{ header: 'X-A' }] },
+    { scheme: hmacScheme({ header: 'X-A' }) },
+    { otherSignatures: [hmacScheme({ header: 'X-A' })] },
+    { handshake: [{ kind: 'fixed', mark: { at: { header: 'X-A' }, is: 'Ping' }, status: 204 }] },
+    { tagHeaders: ['X-A'] },
+    { retryHeaders: { 'X-A': null } },
+  ])('is refused in a copy of a built-in preset with %j', (changes) => {
+    expect(() => define({ ...stripe(), ...changes })).toThrow('no header matches X-A,');
   });
 });
 
@@ -198,12 +220,9 @@ describe('a URL check that echoes a header', () => {
   const echoing = (header: string) => [{ kind: 'echo-header', header: header as never, field: 'a' }] as const;
   const describeWith = (provider: AnyPreset) => describeEntry({ sources: defineSources({ shop: { provider, on } }) });
 
-  it.each([
-    ['lacks "challenge"', aCustomPreset({ handshake: echoing('x-nonce') })],
-    ['keeps its capitals', { ...stripe(), handshake: echoing('X-challenge') }],
-  ])('fails synthesis if the name %s', (_title, provider) => {
-    expect(describeWith(provider)).toEqual({
-      problem: expect.stringMatching(/"shop".*lower case and contain "challenge"/),
+  it('fails synthesis if the name lacks "challenge"', () => {
+    expect(describeWith(aCustomPreset({ handshake: echoing('x-nonce') }))).toEqual({
+      problem: expect.stringMatching(/"shop".*must contain "challenge"/),
     });
   });
 
