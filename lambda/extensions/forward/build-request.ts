@@ -17,8 +17,8 @@ type Headers = PostRequest['headers'];
 type Content = Pick<PostRequest, 'headers' | 'body'>;
 
 /**
- * Headers that release 0.2.0 did not send. The forwarding header does not cover them, or a proxy that passes on a fixed
- * list of headers would make `db.route` reject every event. Add any header that an existing preset starts to keep.
+ * Headers that a deployed proxy may not know. The forwarding header does not cover them, or a proxy that passes on a
+ * fixed list of headers would make `db.route` reject every event. Add any header that an existing preset starts to keep.
  */
 const OPTIONAL_HEADERS = [
   'intercom-webhook-subscription-id',

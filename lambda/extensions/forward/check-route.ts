@@ -45,11 +45,10 @@ export async function checkRoute(
 }
 
 function describeWrapped(response: PostResult, { host }: RouteNames, exactlyOnce: boolean): RouteCheckResult {
-  const kind = markOf(response)?.kind;
   const tables =
-    kind === 'ready'
+    markOf(response)?.kind === 'ready'
       ? 'Its tables are writable.'
-      : `Its tables were not checked, because ${kind === 'busy' ? 'it is busy' : "it is from release 0.2 or the application's clock is ahead"}.`;
+      : 'Its tables were not checked, because it is busy.';
   const hint = exactlyOnce ? '' : " Set exactlyOnce: true, or any page's 2xx finishes an event.";
   return {
     verdict: exactlyOnce ? 'ok' : 'warn',

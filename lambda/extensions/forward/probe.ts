@@ -40,15 +40,13 @@ export function sendProbe(
 
 /**
  * Returns why events must not be sent after this response to a probe, or `undefined` if they may. A `busy` response
- * passes, and so does `expired`, which is how release 0.2 responds to a probe. `db.route` sends both only after it has
- * verified the secret.
+ * passes, because `db.route` sends it only after it has verified the secret.
  *
  * @param isOtherFormat Whether the events are not JSON. A JSON parser that consumes the probe then leaves them unread.
  */
 export function probeFailureOf(response: PostResult, names: RouteNames, isOtherFormat: boolean): Error | undefined {
   const mark = markOf(response);
   if (mark?.kind === 'ready' || mark?.kind === 'busy') return undefined;
-  if (mark?.kind === 'rejected' && mark.reason === 'expired') return undefined;
   if (mark?.kind === 'misconfigured' && mark.reason === 'body-consumed' && isOtherFormat) return undefined;
   const error = forwardFailed(explainProbeFailure(response, names));
   return mark?.kind === 'database-unavailable' ? Object.assign(error, { name: DATABASE_UNAVAILABLE }) : error;

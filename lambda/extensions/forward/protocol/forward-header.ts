@@ -28,7 +28,7 @@ export interface ForwardedAttempt {
   readonly generation: number;
   /** Whether an operator asked for the event to be applied again. See `record-life.ts`. */
   readonly replay?: boolean | undefined;
-  /** The receiver's dedup window. Earlier releases and `testReceiver` send neither this field nor `replay`. */
+  /** The receiver's dedup window. `testReceiver` sends neither this field nor `replay`. */
   readonly dedupWindow?: DedupWindow | undefined;
   /** The lock that the attempt holds, for `serialize` or `order`. */
   readonly lock?: { readonly key: string; readonly epoch: number } | undefined;
@@ -47,9 +47,8 @@ export interface ForwardedAttempt {
 /**
  * Creates the header content of a probe, a request that checks a URL for `db.route` without sending an event.
  *
- * The deadline is 0, so an older `db.route` without probe support rejects the request as expired. That still proves
- * that the route is wrapped and has the right secret, and the route does not run. The probe's real deadline is in
- * `recordExpiresAt`. The key cannot match an event's, because source names have no colon.
+ * The deadline is 0, so that a route which overlooks `probe` rejects the request instead of running it. The real deadline
+ * is in `recordExpiresAt`. The key cannot match an event's, because source names have no colon.
  */
 export const probeAttempt = (deadline: EpochMs): ForwardedAttempt => ({
   key: 'probe:#',

@@ -1,6 +1,6 @@
 /**
  * The response headers by which `db.route` reports how a route behaved. They are separate from the `oncehook-route`
- * header, which earlier releases of `forward` parse strictly. They hold fixed words only, so `forward` can store and
+ * header, which `forward` parses strictly. They hold fixed words only, so `forward` can store and
  * log them.
  */
 

@@ -18,8 +18,7 @@ export interface Context<Tx = unknown> {
     readonly tx: Tx;
     readonly library: string;
     readonly savepoints: Savepoints;
-    /** Absent if the transaction was opened by release 0.2.0, which can be loaded in the same process. */
-    readonly checkDrift?: (level: Level, sql: string, isAlone: boolean) => void;
+    readonly checkDrift: (level: Level, sql: string, isAlone: boolean) => void;
   };
   readonly level: Level;
 }
@@ -109,7 +108,7 @@ export async function runAmbient<T>(
 function onRollback(level: Level | undefined, listener: () => void): void {
   for (let at = level; at?.parent !== undefined; at = at.parent) {
     if (at.isRolledBack) listener();
-    else at.rollbackListeners?.push(listener);
+    else at.rollbackListeners.push(listener);
   }
 }
 
@@ -150,7 +149,7 @@ export async function traced<T>(sending: Promise<T>): Promise<T> {
   try {
     return await sending;
   } catch (error) {
-    handlerScope()?.effects?.traceFailure?.(error);
+    handlerScope()?.effects?.traceFailure(error);
     throw error;
   }
 }
@@ -236,6 +235,6 @@ function send<Tx, T>(
       );
     }
   }
-  transaction.checkDrift?.(level, sql, isAlone);
+  transaction.checkDrift(level, sql, isAlone);
   return inside(tx);
 }

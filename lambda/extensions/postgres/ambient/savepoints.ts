@@ -31,11 +31,8 @@ export interface Level {
   /** Whether a query of an outer level was run inside this level to break a deadlock. */
   hasAdmitted: boolean;
   isRolledBack: boolean;
-  /**
-   * Called when this level rolls back. Absent if release 0.2.0, which can be loaded in the same process, created the
-   * level.
-   */
-  readonly rollbackListeners?: (() => void)[];
+  /** Called when this level rolls back. */
+  readonly rollbackListeners: (() => void)[];
 }
 
 /** The levels of one transaction. Each method waits for its turn on the connection. */
@@ -274,7 +271,7 @@ export function createSavepoints(
     }
     if (level.hasAdmitted) throw fail(admittedQueryLost());
     level.isRolledBack = true;
-    for (const listener of level.rollbackListeners ?? []) listener();
+    for (const listener of level.rollbackListeners) listener();
     await rollBack(SAVEPOINT);
     return 'ROLLBACK';
   }

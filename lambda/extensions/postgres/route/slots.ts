@@ -11,17 +11,17 @@ interface Waiter {
 
 interface Slots {
   count: number;
-  /** The waiting requests, in arrival order. Absent if an earlier release in this process created the object. */
-  waiters?: Set<Waiter>;
+  /** The waiting requests, in arrival order. */
+  readonly waiters: Set<Waiter>;
 }
 
 const SLOTS: unique symbol = Symbol.for('oncehook.runningRoutes');
 
 /** Global, because Next.js loads this module once for each route. */
-function processSlots(): Required<Slots> {
+function processSlots(): Slots {
   const holder: typeof globalThis & { [SLOTS]?: Slots } = globalThis;
-  holder[SLOTS] ??= { count: 0 };
-  return Object.assign(holder[SLOTS], { waiters: holder[SLOTS].waiters ?? new Set() });
+  holder[SLOTS] ??= { count: 0, waiters: new Set() };
+  return holder[SLOTS];
 }
 
 /** Takes a slot once fewer than `limit` are taken. Returns false if that does not happen within `wait`. */

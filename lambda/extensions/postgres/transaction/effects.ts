@@ -41,11 +41,8 @@ export interface Effects {
   writes(): number;
   /** The stop of `strictLevel: 2`, if a query outside the handler's own savepoints raises `caught-error`. */
   swallowed(): Error | undefined;
-  /**
-   * Call where the handler awaits a query that has failed, to add that line to the stop. Absent if an earlier release in
-   * the same process opened the transaction.
-   */
-  readonly traceFailure?: (error: unknown) => void;
+  /** Call where the handler awaits a query that has failed, to add that line to the stop. */
+  traceFailure(error: unknown): void;
   /** Sends one query of the handler. */
   watch<T>(send: () => Promise<T>, sql: string): Promise<T>;
   /**

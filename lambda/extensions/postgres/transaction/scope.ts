@@ -53,10 +53,7 @@ export interface Scope {
   readonly committed: Deferred<boolean>;
   /** The client that was passed to the adapter, unwrapped if it is ambient. */
   adapted: object | undefined;
-  /**
-   * Set once the transaction has begun. Always absent in a scope created by release 0.2.0, which can be loaded in the
-   * same process.
-   */
+  /** Set once the transaction has begun. */
   effects: Effects | undefined;
   /** Reports a query of the handler that is not part of the transaction. */
   warn(message: string): void;

@@ -28,7 +28,7 @@ const marked = (status: number, mark: string) => answered(status, { 'oncehook-ro
 
 it.each<[string, PostResult, string, string, string]>([
   ['db.route', marked(200, 'ready'), 'ok', 'warn', 'tables are writable'],
-  ['an earlier db.route', marked(401, 'rejected expired'), 'ok', 'warn', 'tables were not checked'],
+  ['a clock that is ahead', marked(401, 'rejected expired'), 'fail', 'warn', "application's clock"],
   ['a busy db.route', marked(503, 'busy'), 'ok', 'warn', 'tables were not checked'],
   ['a wrong secret', marked(401, 'rejected wrong-secret'), 'fail', 'warn', 'the secret "app"'],
   ['missing tables', marked(500, 'misconfigured missing-table'), 'fail', 'warn', 'oncehook postgres schema'],
