@@ -8,6 +8,8 @@
  * @see https://tc39.es/proposal-json-parse-with-source/
  */
 
+import { UserError } from '../user-error.ts';
+
 type Reviver = (key: string, value: unknown, context?: { readonly source?: string }) => unknown;
 
 const parseWith: (text: string, reviver?: Reviver) => unknown = JSON.parse;
@@ -26,20 +28,23 @@ const keepDigits: Reviver = (_key, value, context) => {
 export function parseJson(text: string): unknown {
   if (!MAY_HOLD_LARGE_INTEGER.test(text)) return parseWith(text);
   try {
-    return parseWith(text, keepDigits);
+    if (hasRawJson(JSON)) return parseWith(text, keepDigits);
+    parseWith(text);
   } catch (error) {
-    if (error instanceof RangeError) return parseDeeplyNested(text);
-    throw error;
+    if (!(error instanceof RangeError)) throw error;
   }
+  return parseWithoutReviver(text);
 }
 
 /**
- * A reviver recurses and overflows the stack at a few thousand levels; plain parsing does not. So this parses the text with
- * each number replaced by its position in a list, and restores the numbers without recursion.
+ * Parses the text with each number replaced by its position in a list, and restores the numbers without recursion.
+ *
+ * A reviver cannot do this everywhere. Node.js 20 gives it no source text, and it overflows the stack at a few thousand
+ * levels. A nesting limit is no alternative, because stored bodies can be that deep and must still open.
  *
  * @param text Must be valid JSON.
  */
-function parseDeeplyNested(text: string): unknown {
+function parseWithoutReviver(text: string): unknown {
   const numbers: unknown[] = [];
   let isInString = false;
   const indexed = text.replace(/\\.|"|-?\d[\d.eE+-]*/g, (source) => {
@@ -64,8 +69,19 @@ interface RawJson {
 }
 const hasRawJson = (json: object): json is RawJson => 'rawJSON' in json;
 
-/** Returns a value that `JSON.stringify` writes as exactly `text`, which must be a JSON string or number. */
-export const rawJson = (text: string): unknown => (hasRawJson(JSON) ? JSON.rawJSON(text) : JSON.parse(text));
+/**
+ * Returns a value that `JSON.stringify` writes as exactly `text`, which must be a JSON string or number.
+ *
+ * @throws UserError on Node.js 20, if no such value exists. The CLI turns on `JSON.rawJSON` there, so it never throws.
+ */
+export function rawJson(text: string): unknown {
+  if (hasRawJson(JSON)) return JSON.rawJSON(text);
+  const value = parseWith(text);
+  if (JSON.stringify(value) === text) return value;
+  throw new UserError(
+    'This runtime cannot write a large integer as JSON without changing it. Use Node.js 22 or later.',
+  );
+}
 
 /** Like `JSON.stringify`, but writes a `bigint` as a number. */
 export function stringifyJson(value: unknown): string {
