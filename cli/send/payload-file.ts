@@ -12,11 +12,10 @@ import { setFields } from './set-fields.ts';
 
 /** Converts UTF-16 with a byte order mark to UTF-8. Returns `undefined` for any other file, and for a binary format. */
 export function fromUtf16(provider: AnyPreset, file: Uint8Array): Uint8Array | undefined {
-  const hasMark = ['fffe', 'feff'].includes(Buffer.from(file.subarray(0, 2)).toString('hex'));
-  if (!hasMark || provider.body === 'raw') return undefined;
+  if (provider.body === 'raw' || isUtf8(file)) return undefined;
   const text = decodeTextFile(file);
-  // UTF-32, and a body that is malformed on purpose, can start with the same bytes.
-  return text === '' || text.includes('\0') || text.includes('\uFFFD') ? undefined : Buffer.from(text);
+  // A body that is malformed on purpose, such as a mark alone, is sent unchanged.
+  return text === undefined || text === '' ? undefined : Buffer.from(text);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { decodeTextFile } from '../../lambda/core/encoding/text-file.ts';
+import { requireTextFile } from '../../lambda/core/encoding/text-file.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 
 /**
@@ -10,7 +10,7 @@ import { oneLine, UserError } from '../../lambda/core/user-error.ts';
  */
 export function readJson(file: string, onValue?: (key: string, value: unknown) => unknown): unknown {
   try {
-    return JSON.parse(decodeTextFile(readFileSync(file)), onValue);
+    return JSON.parse(requireTextFile('The file', readFileSync(file)), onValue);
   } catch (error) {
     throw new UserError(`Cannot read ${file}: ${oneLine(error)}`);
   }

@@ -1,3 +1,4 @@
+import { requireTextFile } from '../../lambda/core/encoding/text-file.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
@@ -13,7 +14,7 @@ const MAX_SECRET_BYTES = 64 * 1024;
  * whitespace are removed only if `format` shows that they cannot belong to the secret.
  *
  * @param fromPem Converts the text to a secret if it holds a PEM key. Without it, a PEM file is rejected like any text of several lines.
- * @throws UserError unless it is UTF-8 text, and one line or an accepted PEM file.
+ * @throws UserError unless it is text, and one line or an accepted PEM file.
  */
 export async function readSecret(
   terminal: Terminal,
@@ -23,7 +24,7 @@ export async function readSecret(
 ): Promise<string> {
   const text = terminal.isInteractive
     ? await terminal.askHidden(`${prompt} (not shown): `)
-    : decode(await terminal.readInput(MAX_SECRET_BYTES));
+    : requireTextFile('The secret', await terminal.readInput(MAX_SECRET_BYTES));
   const line = text.replaceAll(/^(?:\s*[\r\n])?\uFEFF*|[\r\n]\s*$/g, '');
   const key = fromPem?.(line);
   if (key !== undefined) return key;
@@ -31,7 +32,6 @@ export async function readSecret(
   // Supabase shows its secrets with the signature version in front.
   const candidates = [line, unquoted, unquoted.replace(/^v1,(?=whsec_)/, '')];
   const secret = candidates.find((each) => format !== undefined && fits(format, each)) ?? line;
-  if (secret.includes('\0')) throw new UserError(NOT_UTF_8);
   // With TERM=dumb, Backspace arrives as a character.
   if (/\p{Cc}/u.test(secret)) {
     throw new UserError('The secret contains a line break or another control character. Provide a single line.');
@@ -55,15 +55,5 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
   const mistake = isVerbatim ? undefined : describeMistake(format, secret);
   if (mistake !== undefined) {
     throw new UserError(`The secret ${mistake}. Nothing was changed. Correct it, or add --verbatim if it is right.`);
-  }
-}
-
-const NOT_UTF_8 = 'The secret is not UTF-8 text; it may be UTF-16. Save it as UTF-8.';
-
-function decode(bytes: Uint8Array): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    throw new UserError(NOT_UTF_8);
   }
 }

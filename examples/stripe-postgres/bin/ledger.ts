@@ -1,12 +1,13 @@
 /** Connects a script to DATABASE_URL, or else to the database that `npm start` last used. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { Pool } from 'pg';
 import type { Ledger } from '../app/ledger.ts';
 import { connectionSettings } from '../lambda/connection.ts';
+import { readTextFile } from './cli/text-file.ts';
 
 const secretsFile = '.oncehook/secrets.json';
-const saved: { databaseUrl?: string } = existsSync(secretsFile) ? JSON.parse(readFileSync(secretsFile, 'utf8')) : {};
+const saved: { databaseUrl?: string } = existsSync(secretsFile) ? JSON.parse(readTextFile(secretsFile)) : {};
 const databaseUrl = process.env['DATABASE_URL'] ?? saved.databaseUrl;
 if (!databaseUrl) {
   console.error('Set DATABASE_URL, or run npm start first.');

@@ -1,17 +1,32 @@
-/** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell's `>` writes. The mark is removed. */
-export function decodeTextFile(bytes: Uint8Array, { fatal = false } = {}): string {
-  const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');
-  return new TextDecoder({ fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8', { fatal }).decode(bytes);
+import { UserError } from '../user-error.ts';
+
+/**
+ * Decodes a user's file as UTF-16 if its byte order mark says so, as Windows PowerShell's `>` writes it, or else as
+ * UTF-8. The mark is removed.
+ *
+ * @returns `undefined` if the bytes are not text in that encoding. Replacing a character could make two IDs equal.
+ */
+export function decodeTextFile(bytes: Uint8Array): string | undefined {
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[Buffer.from(bytes.subarray(0, 2)).toString('hex')];
+  try {
+    const text = new TextDecoder(encoding ?? 'utf-8', { fatal: true }).decode(bytes);
+    // UTF-32, and UTF-16 without a mark, can decode without an error, but then contain NUL.
+    return text.includes('\0') ? undefined : text;
+  } catch {
+    return undefined;
+  }
 }
 
-/** Returns a note if {@link decodeTextFile} loses characters, as it does for the accents of Windows-1252. */
-export function describeLostText(name: string, bytes: Uint8Array): string | undefined {
-  try {
-    decodeTextFile(bytes, { fatal: true });
-    return undefined;
-  } catch {
-    return `${name} is not UTF-8, so some of its characters were replaced. Save it as UTF-8.`;
-  }
+/**
+ * Like {@link decodeTextFile}, for a file that must be text.
+ *
+ * @param subject Starts the error message, such as "The secret".
+ * @throws UserError that names the encoding as the cause, and never quotes the file.
+ */
+export function requireTextFile(subject: string, bytes: Uint8Array): string {
+  const text = decodeTextFile(bytes);
+  if (text !== undefined) return text;
+  throw new UserError(`${subject} is neither UTF-8 text nor UTF-16 with a byte order mark. Save it as UTF-8.`);
 }
 
 /** Describes a `JSON.parse` error without the excerpt that it may quote. Completes "The file is …". */

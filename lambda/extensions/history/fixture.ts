@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { createFieldReader } from '../../core/encoding/fields.ts';
-import { decodeTextFile, describeJsonError } from '../../core/encoding/text-file.ts';
+import { decodeTextFile, describeJsonError, requireTextFile } from '../../core/encoding/text-file.ts';
 import { forTenant, isTenantName, splitTenant } from '../../core/inbox/tenant-keys.ts';
 import { isObject } from '../../core/unknown-value.ts';
 import { UserError } from '../../core/user-error.ts';
@@ -64,14 +64,22 @@ export function readFixture(input: unknown): EventFixture | undefined {
   };
 }
 
+const FIXTURE_KEY = /(^|[{,])\s*["'“]?oncehookFixture["'”]?\s*:/;
+
 function parse(input: unknown): unknown {
-  const given = input instanceof Uint8Array ? decodeTextFile(input) : input;
+  const given = input instanceof Uint8Array ? textOf(input) : input;
   if (typeof given !== 'string') return given;
   if (!given.includes('oncehookFixture')) return undefined;
   try {
     return JSON.parse(given);
   } catch (error) {
-    if (!/(^|[{,])\s*["'“]?oncehookFixture["'”]?\s*:/.test(given)) return undefined;
+    if (!FIXTURE_KEY.test(given)) return undefined;
     throw new UserError(`The event fixture is ${describeJsonError(error)}. Correct it, or export it again.`);
   }
+}
+
+/** A webhook's body can be any bytes, but a fixture in another encoding is refused, so that it is not sent as a body. */
+function textOf(bytes: Uint8Array): string | undefined {
+  const hasKey = (): boolean => FIXTURE_KEY.test(Buffer.from(bytes).toString('latin1').replaceAll('\0', ''));
+  return decodeTextFile(bytes) ?? (hasKey() ? requireTextFile('The event fixture', bytes) : undefined);
 }

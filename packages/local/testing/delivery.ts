@@ -6,7 +6,6 @@ import { asTestEvent } from '../../../cli/send/test-mode.ts';
 import { usualHeaders } from '../../../cli/send/usual-headers.ts';
 import type { Source } from '../../../lambda/authoring/source.ts';
 import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts';
-import { describeLostText } from '../../../lambda/core/encoding/text-file.ts';
 import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
@@ -14,7 +13,6 @@ import { type EventFixture, readFixture } from '../../../lambda/extensions/histo
 import type { CodeScheme } from '../../../lambda/providers/engine/code-scheme.ts';
 import { decodeSecret } from '../../../lambda/providers/engine/secret-key.ts';
 import type { TestSendOptions } from './api.ts';
-import type { Recorder } from './recorder.ts';
 import { validateSendOptions } from './validate-options.ts';
 
 /** Carries a decoded payload to the substitute verifier. Handlers do not see it. */
@@ -62,14 +60,11 @@ export function buildRequest(
   now: EpochMs,
   defaultId: string = randomUUID(),
   requestId = '',
-  warn?: Recorder['warn'],
 ): object {
   validateSendOptions(options);
   const { name, provider } = source;
   const given = isUint8Array(body) ? body : Buffer.from(typeof body === 'string' ? body : stringifyJson(body));
   const fixture = readFixture(given);
-  const lostText = fixture && describeLostText('The exported event', given);
-  if (lostText !== undefined) warn?.(lostText, { source: name });
   const tenant = tenantOf(source, options, fixture);
   const bytes = asTestEvent(provider, fixture) ?? fixture?.body ?? given;
   const { id = fixture?.eventId ?? defaultId, type = fixture?.type } = options;

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
-import { decodeTextFile, describeJsonError, describeLostText } from '../../../../lambda/core/encoding/text-file.ts';
+import { describeJsonError, requireTextFile } from '../../../../lambda/core/encoding/text-file.ts';
 import { isRecord } from '../../../../lambda/core/unknown-value.ts';
 import { oneLine, UserError } from '../../../../lambda/core/user-error.ts';
 
@@ -16,13 +16,10 @@ const EXPECTED = 'expected JSON such as {"mail": "…"}';
  *
  * @throws UserError that names the cause and never quotes the file.
  */
-export function readSecretValues(file: string, warn?: (text: string) => void): Readonly<Record<string, string>> {
+export function readSecretValues(file: string): Readonly<Record<string, string>> {
   let content: unknown;
   try {
-    const bytes = readBytes(file);
-    content = JSON.parse(decodeTextFile(bytes));
-    const lostText = describeLostText(file, bytes);
-    if (lostText !== undefined) warn?.(lostText);
+    content = JSON.parse(requireTextFile('it', readBytes(file)));
   } catch (error) {
     const cause = error instanceof SyntaxError ? `it is ${describeJsonError(error)}; ${EXPECTED}` : oneLine(error);
     throw new UserError(`${file} cannot be read: ${cause}`);
@@ -43,9 +40,9 @@ export function readDefaultSecretValues(
 ): Readonly<Record<string, string>> | undefined {
   if (!existsSync(file)) return undefined;
   try {
-    return Object.fromEntries(Object.entries(readSecretValues(file, warn)).filter(([, value]) => value !== ''));
+    return Object.fromEntries(Object.entries(readSecretValues(file)).filter(([, value]) => value !== ''));
   } catch (error) {
-    warn(`${oneLine(error)}. Starting without its secrets.`);
+    warn(`${oneLine(error).replace(/\.$/, '')}. Starting without its secrets.`);
     return undefined;
   }
 }

@@ -15,28 +15,24 @@ export interface SecretsWatch {
   readonly initial: SecretValues;
   /** `removed` lists the keys that had a value before. */
   readonly onChange: (values: SecretValues, removed: readonly string[]) => void;
-  /** Called after a change, if the values may not be the intended ones. */
-  readonly onWarning: (text: string) => void;
   /** Called once for each problem, such as invalid JSON. */
   readonly onFailure: (problem: string) => void;
 }
 
 /** Reports changes to the values in the secrets file. Returns a function that stops watching. */
-export function watchSecretValues({ file, initial, onChange, onWarning, onFailure }: SecretsWatch): () => void {
+export function watchSecretValues({ file, initial, onChange, onFailure }: SecretsWatch): () => void {
   let current = withoutPlaceholders(initial);
   let reported: string | undefined;
 
   function check(): void {
     // Skip anything but a regular file. A pipe, for example, cannot be read a second time.
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-    const warnings: string[] = [];
-    const values = withoutPlaceholders(readSecretValues(file, (text) => warnings.push(text)));
+    const values = withoutPlaceholders(readSecretValues(file));
     if (reported === undefined && isDeepStrictEqual(values, current)) return;
     reported = undefined;
     const removed = Object.keys(current).filter((key) => !Object.hasOwn(values, key));
     current = values;
     onChange(values, removed);
-    for (const text of warnings) onWarning(text);
   }
 
   const timer = setInterval(() => {

@@ -216,47 +216,76 @@ describe('send --file with a form', () => {
   });
 });
 
+const exportOfZoe = (): string => exportOf(false).replace('{\\"id', '{\\"name\\":\\"Zoé\\",\\"id');
+
+const pipeSecret = (bytes: Uint8Array): Promise<string> =>
+  readSecret({ ...anOperator().context.terminal, readInput: async () => bytes }, 'Secret', undefined);
+
 describe.each([
-  ['Windows-1252', 1, (text: string) => Buffer.from(text, 'latin1')],
-  ['UTF-8', 0, (text: string) => Buffer.from(text)],
-  ['UTF-8 with its own U+FFFD', 0, (text: string) => Buffer.from(text.replace('é', '\uFFFD'))],
-  ['UTF-16', 0, (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
-])('a file in %s is used, with %i notes about its encoding', (_encoding, count, save) => {
-  const exported = save(exportOf(false).replace('{\\"id', '{\\"name\\":\\"Zoé\\",\\"id'));
-  const notesIn = (output: unknown) => String(output).split('Save it as UTF-8').length - 1;
-
+  ['UTF-8', (text: string) => Buffer.from(text)],
+  ['UTF-8 with a byte order mark', (text: string) => Buffer.from(`\uFEFF${text}`)],
+  ['UTF-16LE', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
+  ['UTF-16BE', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
+])('a file in %s is read', (_encoding, save) => {
   it('by send', async () => {
-    const { code, outcomes, notes } = await send(fileOf(exported));
-
-    expect([code, outcomes, notesIn(notes)]).toEqual([0, ['processed'], count]);
+    expect(await send(fileOf(save(exportOfZoe())))).toMatchObject({ code: 0, outcomes: ['processed'] });
   });
 
   it('by testReceiver', async () => {
-    const warn = vi.spyOn(console, 'warn').mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
     await using receiver = await testReceiver({ sources });
 
-    const { outcome } = await receiver.send('stripe', exported);
-
-    expect([outcome, notesIn(warn.mock.calls)]).toEqual(['processed', count]);
+    expect(await receiver.send('stripe', save(exportOfZoe()))).toMatchObject({ outcome: 'processed' });
   });
 
-  it("for the emulator's secrets, at the start", () => {
+  it("as the emulator's secrets", () => {
+    expect(readSecretValues(fileOf(save('{"mail":"hunté\uFFFD"}')))).toEqual({ mail: 'hunté\uFFFD' });
+  });
+
+  it('as a signing secret', async () => {
+    expect(await pipeSecret(save('hunté\r\n'))).toBe('hunté');
+  });
+});
+
+describe.each([
+  ['Windows-1252', (text: string) => Buffer.from(text, 'latin1')],
+  ['UTF-16 without a byte order mark', (text: string) => Buffer.from(text.replace('é', 'e'), 'utf16le')],
+  ['UTF-16 with half a character', (text: string) => Buffer.from(`\uFEFF${text} `, 'utf16le').subarray(0, -1)],
+])('a file in %s is refused for its encoding', (_encoding, save) => {
+  const ENCODING = /^(?!.*hunt).*Save it as UTF-8/;
+
+  it('by send', async () => {
+    expect(await send(fileOf(save(exportOfZoe())))).toEqual({
+      code: 1,
+      notes: expect.stringMatching(ENCODING),
+      outcomes: [],
+    });
+  });
+
+  it('by testReceiver', async () => {
+    await using receiver = await testReceiver({ sources });
+
+    await expect(receiver.send('stripe', save(exportOfZoe()))).rejects.toThrow(ENCODING);
+  });
+
+  it('as a signing secret', async () => {
+    await expect(pipeSecret(save('hunté'))).rejects.toThrow(ENCODING);
+  });
+
+  it("as the emulator's secrets, at the start", () => {
     const warn = vi.fn();
 
-    expect(readDefaultSecretValues(warn, fileOf(save('{"mail":"hunté"}')))).toHaveProperty('mail');
-    expect(notesIn(warn.mock.calls)).toBe(count);
-    expect(String(warn.mock.calls)).not.toContain('hunt');
+    expect(readDefaultSecretValues(warn, fileOf(save('{"mail":"hunté"}')))).toBeUndefined();
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(ENCODING)]]);
   });
 
-  it("for the emulator's secrets, once after a change", () => {
+  it("as the emulator's secrets, once after a change", () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
-    const [file, onChange, onWarning] = [fileOf(save('{"mail":"é"}')), vi.fn(), vi.fn()];
-    onTestFinished(watchSecretValues({ file, initial: {}, onChange, onWarning, onFailure: expect.fail }));
+    const [file, onChange, onFailure] = [fileOf(save('{"mail":"hunté"}')), vi.fn(), vi.fn()];
+    onTestFinished(watchSecretValues({ file, initial: {}, onChange, onFailure }));
 
     vi.advanceTimersByTime(5000);
 
-    expect([onChange.mock.calls.length, notesIn(onWarning.mock.calls)]).toEqual([1, count]);
+    expect([onChange.mock.calls, onFailure.mock.calls]).toEqual([[], [[expect.stringMatching(ENCODING)]]]);
   });
 });
