@@ -1,34 +1,29 @@
-import { parseArgs } from 'node:util';
+import { Command, InvalidArgumentError } from 'commander';
 
-export const USAGE = `Usage: npm run ledger -- TASK [--stack NAME] [--yes]
-
-  statement ACCOUNT                           List each change of a balance, newest first.
-  grant ACCOUNT --credits N --id ID           Add credits, once for each ID. A negative N removes credits.
-  move PAYMENT --from ACCOUNT --to ACCOUNT    Move a payment, with its credits and its later refunds.
-  prepare FILE --balances CSV --payments CSV  Create a file to import, with facts from Stripe. Needs STRIPE_API_KEY.
-  import FILE                                 Import the balances and payments of a prepared file.
-  export FILE                                 Save every balance and payment to a new file.
-
-  --stack NAME   Use this deployed ledger, instead of the one of npm start.
-                 AWS_PROFILE and AWS_REGION select its account and Region.
-  --yes          Change the ledger. Without it, grant, move and import only show a preview.`;
-
-/** The options that each task needs. It refuses the others, or `move --credits 100` would move the whole payment. */
-const NEEDS = new Map([
-  ['statement', []],
-  ['grant', ['credits', 'id']],
-  ['move', ['from', 'to']],
-  ['prepare', ['balances', 'payments']],
-  ['import', []],
-  ['export', []],
-]);
-
-const misuse = (problem: string): Error => new Error(`${problem} For the usage, run npm run ledger.`);
-
-const takenByNpm = (name: string): string =>
-  `npm took --${name.replace('_', '-')} for itself. Put -- before the task, or run node bin/cli/main.ts.`;
+/** Each task's argument, its summary and the options that it needs. */
+const TASKS: [signature: string, summary: string, options: Record<string, string>][] = [
+  ['statement <account>', 'List each change of a balance, newest first.', {}],
+  [
+    'grant <account>',
+    'Add credits, once for each ID.',
+    { '--credits <number>': 'A negative number removes credits.', '--id <id>': 'Names this grant, such as ticket-42.' },
+  ],
+  [
+    'move <payment>',
+    'Move a payment, with its credits and its later refunds.',
+    { '--from <account>': 'The account that has the payment.', '--to <account>': 'The account that gets it.' },
+  ],
+  [
+    'prepare <file>',
+    'Create a file to import, with facts from Stripe. Needs STRIPE_API_KEY.',
+    { '--balances <csv>': "The other system's balances.", '--payments <csv>': 'The payments that it has credited.' },
+  ],
+  ['import <file>', 'Import the balances and payments of a prepared file.', {}],
+  ['export <file>', 'Save every balance and payment to a new file.', {}],
+];
 
 interface Arguments {
+  readonly task: string;
   /** The account, the payment or the file. */
   readonly subject: string;
   /** The task's own options. */
@@ -37,30 +32,47 @@ interface Arguments {
   readonly yes: boolean;
 }
 
+/** Refuses an unset shell variable, and an option's second value, which would silently replace the first. */
+function oneValue(value: string, previous: string | undefined): string {
+  if (value === '') throw new InvalidArgumentError('It is empty.');
+  if (previous !== undefined) throw new InvalidArgumentError('The option is given twice.');
+  return value;
+}
+
+const takenByNpm = (name: string): string =>
+  `npm took --${name.replace('_', '-')} for itself. Put -- before the task, or run node bin/cli/main.ts.`;
+
 /**
- * Reads the arguments that follow the task. Without `--`, npm keeps the options, and only `env` shows them.
+ * Reads the command line, or prints the help and exits. Without `--`, npm keeps the options, and only `env` shows them.
  *
  * @throws Error if an argument is missing, unknown or repeated.
  */
-export function readArguments(task: string, args: string[], env: NodeJS.ProcessEnv): Arguments {
-  const needs = NEEDS.get(task);
-  const taken = ['stack', 'dry_run', ...(needs ?? [])].find((name) => `npm_config_${name}` in env);
-  if (taken !== undefined) throw misuse(takenByNpm(taken));
-  if (needs === undefined) throw misuse(`Start with a task, not with ${task}.`);
-  const ofTask = Object.fromEntries(needs.map((name) => [name, { type: 'string' } as const]));
-  const options = { ...ofTask, stack: { type: 'string' }, yes: { type: 'boolean', default: false } } as const;
-  // The parser takes a separate negative number for an option.
-  const at = args.indexOf('--credits');
-  if (at >= 0 && /^-\d/.test(args[at + 1])) args.splice(at, 2, `--credits=${args[at + 1]}`);
-  const { values, positionals, tokens } = parseArgs({ args, options, allowPositionals: true, tokens: true });
-  const names = tokens.flatMap((token) => (token.kind === 'option' && token.name !== 'yes' ? token.name : []));
-  const repeated = names.find((name, index) => names.indexOf(name) !== index);
-  if (repeated !== undefined) throw misuse(`--${repeated} is given twice.`);
-  const { stack, yes, ...others } = values;
-  const given: Record<string, string> = others;
-  for (const name of needs) if (!given[name]) throw misuse(`${task} needs --${name}.`);
-  if (positionals.length !== 1 || !positionals[0]) throw misuse(`${task} takes one argument besides its options.`);
+export function readArguments(args: string[], env: NodeJS.ProcessEnv): Arguments {
+  const program = new Command('npm run ledger --')
+    .option('--stack <name>', 'Use this deployed ledger, instead of the one of npm start.', oneValue)
+    .option('--yes', 'Change the ledger. Without it, grant, move and import only show a preview.')
+    .configureHelp({ showGlobalOptions: true })
+    .configureOutput({ outputError: () => {} })
+    .exitOverride(({ code, exitCode, message }) => {
+      // Without a task, Commander has already printed the help.
+      if (code === 'commander.help' && exitCode !== 0) throw new Error('Name a task.');
+      if (exitCode !== 0) throw new Error(`${message} (For the usage, run npm run ledger.)`);
+    });
+  for (const [signature, summary, options] of TASKS) {
+    const command = program.command(signature).description(summary);
+    for (const [flags, help] of Object.entries(options)) command.requiredOption(flags, help, oneValue);
+  }
+  let task = program;
+  program.hook('preSubcommand', (_program, command) => {
+    const names = ['stack', 'dry_run', ...command.options.map((option) => option.name())];
+    const taken = names.find((name) => `npm_config_${name}` in env);
+    if (taken !== undefined) throw new Error(takenByNpm(taken));
+    task = command;
+  });
+  const { stack, yes = false } = program.parse(args.length === 0 ? ['--help'] : args, { from: 'user' }).opts();
+  const [subject] = task.args;
+  if (!subject) throw new Error(`The argument of ${task.name()} is empty.`);
   // An .npmrc can also set this, so it neither confirms a change nor stops a preview.
   if (!yes && env['npm_config_yes']) console.error(takenByNpm('yes'));
-  return { subject: positionals[0], given, stack, yes };
+  return { task: task.name(), subject, given: task.opts(), stack, yes };
 }
