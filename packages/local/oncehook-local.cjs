@@ -6,14 +6,13 @@
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 
-// Projects from `init` need 22.18, which runs TypeScript. An app with its own loader works on any 22.
-const NEEDED = 22;
+const NEEDED = '22.18';
 
-if (Number(process.versions.node.split('.')[0]) < NEEDED) {
-  console.error(`oncehook: the local emulator needs Node ${NEEDED}.18 or later; this is ${process.versions.node}`);
+if (process.versions.node.localeCompare(NEEDED, 'en', { numeric: true }) < 0) {
+  console.error(`oncehook: the local emulator needs Node ${NEEDED} or later; this is ${process.versions.node}`);
   process.exit(1);
 }
 
 // The compile cache is kept out of the shared temporary folder, where other users could plant code.
-enableCompileCache?.(join(__dirname, '../.cache/oncehook-local'));
+enableCompileCache(join(__dirname, '../.cache/oncehook-local'));
 void import('./main.mjs');

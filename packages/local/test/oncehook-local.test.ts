@@ -4,9 +4,9 @@ import { expect, it } from 'vitest';
 
 const PROGRAM = resolve(import.meta.dirname, '../oncehook-local.cjs');
 
-it('the emulator exits with a one-line error on Node 20', () => {
+it.each(['20.11.0', '22.9.0', '22.17.1'])('the emulator exits with a one-line error on Node %s', (version) => {
   const older =
-    "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.11.0' } });" +
+    `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });` +
     `require(${JSON.stringify(PROGRAM)})`;
 
   const { status, stdout, stderr } = spawnSync(process.execPath, ['-e', older], { encoding: 'utf8' });
@@ -14,7 +14,7 @@ it('the emulator exits with a one-line error on Node 20', () => {
   expect({ status, stdout, stderr }).toEqual({
     status: 1,
     stdout: '',
-    stderr: 'oncehook: the local emulator needs Node 22.18 or later; this is 20.11.0\n',
+    stderr: `oncehook: the local emulator needs Node 22.18 or later; this is ${version}\n`,
   });
 });
 

@@ -11,7 +11,7 @@ it('locks the data folder only until the services stop, so that the same process
   const dataDirectory = mkdtempSync(join(tmpdir(), 'oncehook-data-'));
   const cleanup = createCleanup();
   onTestFinished(() => cleanup.run().finally(() => rmSync(dataDirectory, { recursive: true })));
-  const open = () => openQueueFile(dataDirectory)?.close();
+  const open = () => openQueueFile(dataDirectory).close();
   await startServices({ location: A_LOCATION, dataDirectory, dynamodbEndpoint: undefined, cleanup, onWarning() {} });
   expect(open).toThrow('another emulator is using');
 

@@ -40,7 +40,6 @@ export function importDynamoDbLocal(file: string, run: Run): string {
     }
     // Loaded on demand, because Node 22 prints a warning for it.
     const sqlite = process.getBuiltinModule('node:sqlite');
-    if (sqlite === undefined) throw new Error('this needs Node 22.13 or later');
     database = new sqlite.DatabaseSync(join(folder, 'copy'));
     const { imported, skipped } = copyTables(database, run);
     const conflicts = skipped === 0 ? '' : ` Skipped ${skipped} that the folder has in a newer version.`;
