@@ -31,3 +31,22 @@ const MAX_RETRY_DELAY = hours(1);
  */
 export const retryWait = (attempt: number, base: DurationMs, random: number): DurationMs =>
   fullJitter(Math.max(0, attempt - 1), base, MAX_RETRY_DELAY, random);
+
+/**
+ * Repeats a request until it succeeds.
+ *
+ * @param waitToRetry Waits and returns true if another try is due. `tries` counts from 0.
+ * @throws The last error, once `waitToRetry` returns false.
+ */
+export async function retry<Result>(
+  request: () => Promise<Result>,
+  waitToRetry: (error: unknown, tries: number) => Promise<boolean>,
+): Promise<Result> {
+  for (let tries = 0; ; tries += 1) {
+    try {
+      return await request();
+    } catch (error) {
+      if (!(await waitToRetry(error, tries))) throw error;
+    }
+  }
+}

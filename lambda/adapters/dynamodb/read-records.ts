@@ -30,7 +30,7 @@ export const createReadRecords =
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys, ConsistentRead: true } } }),
       );
       for (const item of response.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', decodeListed(item));
-      // The loop terminates, because DynamoDB throws if it can read none of the keys.
+      // This is paging, not a retry, and needs no deadline, because DynamoDB throws if it can read none of the keys.
       const unprocessed = response.UnprocessedKeys?.[table]?.Keys ?? [];
       left.unshift(...unprocessed);
       throttled = unprocessed.length === 0 ? 0 : throttled + 1;
