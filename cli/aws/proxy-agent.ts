@@ -1,8 +1,10 @@
 import { type ClientRequest, Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import type { Url } from 'node:url';
 import { Agent, type AgentConnectOpts } from 'agent-base';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
+import { getProxyForUrl } from 'proxy-from-env';
 
 export interface ProxyOptions {
   /** Overrides the environment, including `NO_PROXY`. The empty string means no proxy. */
@@ -15,7 +17,10 @@ export interface ProxyOptions {
 /** Whether requests can be sent through the proxy at this URL. */
 export const isSupportedProxy = (url: string): boolean => /^https?:\/\//.test(url) && URL.canParse(url);
 
-/** Sends each request directly or through the proxy that the CDK would choose for it. */
+/**
+ * Sends each request directly or through the proxy that the CDK would choose for it. The package `proxy-agent` is not
+ * used, because it would add a JavaScript engine for PAC files to the CLI.
+ */
 export class ProxyAgent extends Agent {
   readonly #options: ProxyOptions;
   readonly #agents = new Map<string, HttpAgent>();
@@ -44,19 +49,7 @@ export class ProxyAgent extends Agent {
   }
 }
 
-const firstVariable = (...names: readonly string[]): string =>
-  names.flatMap((name) => [process.env[name], process.env[name.toUpperCase()]]).find(Boolean) ?? '';
-
-function proxyFromEnvironment(protocol: string, host: string, port: number): string {
-  const exclusions = firstVariable('npm_config_no_proxy', 'no_proxy')
-    .toLowerCase()
-    .split(/[,\s]+/);
-  const isExcluded = exclusions.some((entry) =>
-    [host, `${host}:${port}`].some((name) =>
-      /^[.*]/.test(entry) ? name.endsWith(entry.replace('*', '')) : name === entry,
-    ),
-  );
-  if (isExcluded) return '';
-  const proxy = firstVariable(`npm_config_${protocol}_proxy`, `${protocol}_proxy`, 'npm_config_proxy', 'all_proxy');
-  return proxy === '' || proxy.includes('://') ? proxy : `${protocol}://${proxy}`;
-}
+/** `proxy-from-env` is at the CDK's version, because later ones ignore npm's proxy settings. */
+const proxyFromEnvironment = (protocol: string, host: string, port: number): string =>
+  // It reads only these fields, and would parse a string with the deprecated `url.parse`.
+  getProxyForUrl({ protocol, host: `${host}:${port}`, port: String(port) } as Url);

@@ -5,6 +5,7 @@ import { fieldsOf, memberAt } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BundlingOptions } from '../../lib/bundling/options.ts';
+import { findUp } from '../../lib/bundling/packages.ts';
 import { projectRoot } from '../../lib/bundling/project-root.ts';
 import { readJson } from './read-json.ts';
 
@@ -12,12 +13,7 @@ import { readJson } from './read-json.ts';
 const DEFAULT_ENTRY = 'lambda/webhooks.ts';
 
 /** The nearest folder at or above `start` that has a `cdk.json`, or `start` if there is none. */
-export function findProject(start: string): string {
-  for (let folder = start; ; folder = dirname(folder)) {
-    if (existsSync(join(folder, 'cdk.json'))) return folder;
-    if (folder === dirname(folder)) return start;
-  }
-}
+export const findProject = (start: string): string => dirname(findUp('cdk.json', start) ?? join(start, 'cdk.json'));
 
 /** The sentences to append to an error of the entry's code, if its relative paths start in the wrong folder. */
 export function adviseProjectRoot(entry: string): string {

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 
 const GENERATED = ['node_modules', 'cdk.out', '.oncehook', 'package-lock.json', '.DS_Store'];
 
-/** The files under a folder, except those that tools generate. */
+/**
+ * The files under a folder, except those that tools generate. A recursive `readdirSync` cannot skip a folder, so it would
+ * read all of `node_modules`, and Node.js 20 has no `globSync`.
+ */
 export const listFiles = (folder: string): readonly string[] =>
   readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !GENERATED.includes(name))

@@ -19,6 +19,10 @@ export function zipFolder(folder: string): Uint8Array {
   return zipSync(Object.fromEntries(entries), { mtime: MODIFIED, os: UNIX });
 }
 
+/**
+ * A recursive `readdirSync` is not used, because whether it follows a link to a folder varies with its options and with
+ * the version of Node.js. A link that it skipped would leave files out of a function.
+ */
 const entriesOf = (folder: string, prefix: string): readonly (readonly [string, ZippableFile])[] =>
   readdirSync(folder)
     .toSorted()

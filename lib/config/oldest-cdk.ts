@@ -11,8 +11,7 @@ export const cdkVersion = (): string => createRequire(import.meta.filename)('aws
 
 /** Returns an error message if the CDK version is too old. */
 export function cdkProblems(version: string): readonly string[] {
-  const minorOf = (text: string): number => Number(text.split('.')[1]);
-  return minorOf(version) >= minorOf(OLDEST_CDK)
+  return version.localeCompare(OLDEST_CDK, 'en', { numeric: true }) >= 0
     ? []
     : [`aws-cdk-lib ${version} is too old: npm install aws-cdk-lib@^${OLDEST_CDK}`];
 }
