@@ -39,7 +39,7 @@ export function createOperatorSequences(table: DynamoTable) {
   return {
     read,
     repairSources,
-    /** Also records when each new one was first run. A source that release 0.4.0 added gets no time. */
+    /** Also records when each new one was first run. A source that is already known without a time gets none. */
     async addRepairSources(sources: readonly string[], now: EpochMs): Promise<void> {
       const known = await repairSources();
       const added = sources.filter((source) => !known.includes(source));
@@ -57,7 +57,7 @@ export function createOperatorSequences(table: DynamoTable) {
       update({
         Key: REPAIRS_KEY,
         UpdateExpression: 'SET #oldest = :at',
-        // Without the time of a first run, release 0.4.0 made that run, and its events are unknown.
+        // Without the time of a first run, the events of that run are unknown.
         ConditionExpression: 'attribute_exists(#source) AND (attribute_not_exists(#oldest) OR #oldest > :at)',
         ExpressionAttributeNames: { '#source': source, '#oldest': `${source}#oldest` },
         ExpressionAttributeValues: { ':at': { N: String(receivedAt) } },

@@ -2,6 +2,7 @@
  * The results that commands print, and the JSON that the console's server and browser app exchange. Times are ISO 8601
  * unless a name has a unit.
  */
+import type { FailureKinds } from '../../lambda/core/failure-kind.ts';
 
 export interface Session {
   /** The stack or emulator, for display. */
@@ -124,7 +125,7 @@ export interface EventKey {
   readonly eventId: string;
 }
 
-export interface Failure {
+export interface Failure extends FailureKinds {
   readonly name: string;
   readonly message: string;
   /** `file:line:column` in the user's code. */

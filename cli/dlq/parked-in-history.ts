@@ -6,10 +6,9 @@ import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { forDeadLetter } from '../../lambda/core/queue/wait-state.ts';
 import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { type HistoryRecord, isRetained, withExpiry } from '../../lambda/extensions/history/records/history-record.ts';
-import { LEGACY_TIMELINE } from '../../lambda/extensions/history/records/timeline.ts';
 import type { EventServices, HistoryServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
-import { type HistoryPage, searchHistory, searchLegacy } from '../records/search-history.ts';
+import { type HistoryPage, searchHistory } from '../records/search-history.ts';
 import { readDeadLetter } from './read-dead-letter.ts';
 import type { DlqScan } from './scan-messages.ts';
 
@@ -74,15 +73,10 @@ async function* allBatches(
   }
 }
 
-/**
- * Yields the history pages that can contain dead-lettered events, skipping recently queued events. This can miss a
- * recent record in the index partition of an earlier release (`LEGACY_TIMELINE`), which is harmless because that
- * event's message is still in SQS.
- */
+/** Yields the history pages that can contain dead-lettered events, skipping recently queued events. */
 async function* candidatePages(services: HistoryServices): AsyncIterable<HistoryPage> {
   const cutoff = epochMs(services.clock.now() - QUEUE_RETENTION);
-  yield* searchHistory(services, { timelines: ['queued', LEGACY_TIMELINE], to: cutoff, oldestFirst: true });
-  yield* searchLegacy(services, { from: cutoff });
+  yield* searchHistory(services, { timelines: ['queued'], to: cutoff, oldestFirst: true });
   yield* searchHistory(services, { timelines: ['parked'], oldestFirst: true });
 }
 

@@ -105,7 +105,7 @@ export async function listParkedMessages(services: EventServices, queue: Message
   return { messages: messages.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt)), isTruncated };
 }
 
-/** Of two dead letters of a message, prefers a replay's, and then the one that cannot be a second copy of 0.12.0. */
+/** Of two dead letters of a message, prefers a replay's, and then the one that is certainly not a second copy. */
 function mostTelling(one: ParkedMessage, other: ParkedMessage | undefined): ParkedMessage {
   if (other === undefined) return one;
   if (one.receivedAt !== other.receivedAt) return one.receivedAt > other.receivedAt ? one : other;

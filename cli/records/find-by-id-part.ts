@@ -6,7 +6,7 @@
 import { HISTORY } from '../../lambda/contract.ts';
 import { inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { type SourceName, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
-import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/extensions/history/records/timeline.ts';
+import { eventPartitions, positionAt } from '../../lambda/extensions/history/records/timeline.ts';
 import { hasIdPart } from '../../lambda/providers/engine/event-id.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import { hasTenants } from '../base/known-source.ts';
@@ -100,7 +100,7 @@ export async function findByIdPart(
 }
 
 const indexReaders = (history: OperatorHistory, { from, to }: PartSearch): readonly ReadKeys[] =>
-  EVENT_TIMELINES.flatMap(partitionsOf).map((partition) => async (cursor) => {
+  eventPartitions().map((partition) => async (cursor) => {
     const entries = await history.query({
       index: HISTORY.timeIndex,
       partition,

@@ -1,6 +1,5 @@
 /** Tells a failure from a wait, because an inbox row records either as its last error. */
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { RETRYABLE_COMMIT, ROUTE_BUSY } from '../../lambda/core/inbox/stored-texts.ts';
 import { isWaiting } from './shown-status.ts';
 
 /** The errors of an attempt that lost a race with another. They are a problem only if the event keeps waiting. */
@@ -17,14 +16,14 @@ export const isLockedOut = ({ row, lastError }: InboxRecord): boolean =>
   row.attempts > 0 && lastError?.name === 'LockBusy';
 
 /** These are waits too, but unusual enough that `doctor` reports them at once. */
-const isUnusualWait = ({ name = '', message = '' } = {}): boolean =>
-  ['DefaultScope', 'DatabaseBusy', 'RepairRunning'].includes(name) ||
-  (name === 'CommitFailed' && message.startsWith(RETRYABLE_COMMIT.busy)) ||
-  (name === 'ForwardFailed' && message.endsWith(ROUTE_BUSY));
+const isUnusualWait = ({ lastError }: InboxRecord): boolean =>
+  ['DefaultScope', 'DatabaseBusy', 'RepairRunning'].includes(lastError?.name ?? '') ||
+  lastError?.kind === 'commit-busy' ||
+  lastError?.kind === 'route-busy';
 
 /** A wait must not hide a failure. A message that is locked out comes second, because its wait quotes its failure. */
 export function rankOf(record: InboxRecord): number {
-  if (hasFailed(record)) return isUnusualWait(record.lastError) ? 2 : 0;
+  if (hasFailed(record)) return isUnusualWait(record) ? 2 : 0;
   if (isLockedOut(record)) return 1;
   return isWaiting(record.lastError) ? 4 : 3;
 }

@@ -63,7 +63,7 @@ export interface InboundEvent {
   readonly earlierIds?: readonly EarlierId[] | undefined;
 }
 
-/** An ID under which an earlier release may have stored the event. */
+/** An ID under which the event may have been stored before its ID rule changed. */
 export interface EarlierId {
   readonly eventId: string;
   /** The newest rule version that yields this ID. A row that records a higher version belongs to another event. */

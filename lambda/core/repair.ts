@@ -2,11 +2,9 @@
  * A repair posts a correction for an event that was applied wrongly, once.
  *
  * It travels as a copy of the event under a pseudo-source, `repair:<name>:<source>`. So it has an inbox row, a history
- * record and derived keys of its own, and is retried, parked and redriven by the code that does this for events. A
- * release without repairs knows no such source: it parks the message as `unknown-source` and runs no handler.
+ * record and derived keys of its own, and is retried, parked and redriven by the code that does this for events.
  *
- * A header names the application that the repair corrects. Earlier releases drop the fields of an envelope that they do
- * not know when they park or redrive it, but keep its headers.
+ * A header names the application that the repair corrects.
  */
 
 import type { InboundEvent } from './event.ts';
@@ -42,7 +40,7 @@ export const isRepairSource = (source: string): boolean => REPAIR_SOURCE.test(so
 /** The source whose events a repair corrects. Any other source is returned unchanged. */
 export const originalSource = (source: string): string => REPAIR_SOURCE.exec(source)?.[2] ?? source;
 
-/** The inbox key of a repair. @param row The row of the event, whose ID may be that of an earlier release. */
+/** The inbox key of a repair. @param row The row of the event, whose ID may be one of its earlier IDs. */
 export const repairKey = (name: string, row: Pick<InboxRow, 'source' | 'eventId'>): string =>
   inboxKey(repairSource(name, row.source), row.eventId);
 

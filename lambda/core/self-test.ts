@@ -70,7 +70,7 @@ export interface SelfTestResponse {
   readonly problems: readonly string[];
   /** The number of permissions probed, including the inconclusive ones. */
   readonly probes?: number;
-  /** The permissions whose probes were rejected as invalid, which proves nothing. Absent before 0.10.0. */
+  /** The permissions whose probes were rejected as invalid, which proves nothing. */
   readonly inconclusive?: readonly Permission[];
   readonly databases?: readonly DatabaseHealth[];
   /** From the worker only. */

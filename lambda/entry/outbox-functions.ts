@@ -49,7 +49,6 @@ async function tryRecordWindow(
   { inboxTable, dedupWindowDays }: Environment<'sweep'>,
   parts: OutboxParts,
 ): Promise<void> {
-  if (inboxTable === undefined || dedupWindowDays === undefined) return;
   try {
     await recordWindow(parts.dynamodb, inboxTable, dedupWindowDays, parts.clock.now());
   } catch (error) {

@@ -20,7 +20,7 @@ export function reportDuplicate(
   const bodyMismatch = isOtherDelivery && !isRegrouped;
   const outcome = { kind: 'duplicate', bodyMismatch, ...(isRegrouped && { isRegrouped }) } as const;
   const hashes = { source, eventId, firstBodyHash: row.bodyHash, bodyHash };
-  // A row under an ID of an earlier release may have the type that that release gave the event.
+  // A row under one of the event's earlier IDs may also have an earlier type.
   if (row.key === event.key && !types.map(storedType).includes(row.type)) {
     telemetry.warn('a duplicate has a different type and was not applied: two events may share an ID', {
       ...hashes,
@@ -33,7 +33,7 @@ export function reportDuplicate(
   return outcome;
 }
 
-/** Rows of earlier releases have no hash of their entry. There, only an ID that is such a hash proves it equal. */
+/** Without a stored hash of the entry, only an ID that is such a hash proves it equal. */
 const isSameEntry = (event: InboundEvent, { entryHash }: InboxRow): boolean =>
   typeof event.itemIndex === 'number' &&
   (entryHash === undefined ? event.eventId.startsWith('body_') : entryHash === entryHashOf(event));

@@ -1,4 +1,5 @@
 import { oneOf } from '../core/options.ts';
+import { hubspotIdRules } from '../upgrade/preset-id-rules.ts';
 import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { Scheme } from './engine/scheme.ts';
@@ -39,7 +40,7 @@ export function hubspot(options: HubspotOptions = {}): ProviderPreset & KnownTyp
       EVENT,
       { json: ['callbackId'] },
     ],
-    earlierIdRules: [{ version: 1, id: [[...EVENT, { json: ['objectId'] }], EVENT], retryCounter: 'attemptNumber' }],
+    earlierIdRules: hubspotIdRules(),
     type: [[{ json: ['subscriptionType'] }]],
     defaultType: 'workflow',
     eventTime: { from: { json: ['occurredAt'] }, unit: 'ms' },

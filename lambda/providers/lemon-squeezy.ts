@@ -1,3 +1,4 @@
+import { lemonSqueezyIdRules } from '../upgrade/preset-id-rules.ts';
 import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { LemonSqueezyEventType } from './event-types.ts';
@@ -30,7 +31,7 @@ export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTyp
       ],
       CHANGE,
     ],
-    earlierIdRules: [{ version: 1, id: [CHANGE] }],
+    earlierIdRules: lemonSqueezyIdRules(),
     type: [[{ json: ['meta', 'event_name'] }]],
     eventTime: { from: { json: ['data', 'attributes', 'updated_at'] }, unit: 'iso8601' },
     headers: ['x-event-name'],

@@ -2,6 +2,7 @@ import { createHash, createPublicKey, type KeyObject, verify as verifyEcdsa } fr
 import type { DocumentRequest } from '../core/document.ts';
 import { oneOf } from '../core/options.ts';
 import type { EpochMs } from '../core/time.ts';
+import { plaidIdRules } from '../upgrade/preset-id-rules.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, rejected, rejectedAlthoughSigned } from './engine/match-secrets.ts';
@@ -49,7 +50,7 @@ export function plaid(options: PlaidOptions = {}): ProviderPreset<CodeScheme> {
     },
     id: [[{ json: ['webhook_code'] }, { json: ['transfer_id'] }]],
     unnamed: 'delivery',
-    earlierIdRules: [{ version: 1, id: [] }],
+    earlierIdRules: plaidIdRules(),
     type: [[{ json: ['webhook_type'] }, { json: ['webhook_code'] }]],
     eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
     deadlineSeconds: 10,

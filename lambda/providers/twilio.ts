@@ -1,12 +1,13 @@
 import { createHash, createHmac } from 'node:crypto';
 import { stringify as legacyQuery, parse as parseLegacyQuery } from 'node:querystring';
 import { fieldsOf } from '../core/unknown-value.ts';
+import { twilioIdRules } from '../upgrade/preset-id-rules.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
 import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
-import type { EarlierIdRule, NoOptions, ProviderPreset } from './engine/preset.ts';
+import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { parseUnverifiedForm } from './engine/unverified-body.ts';
@@ -41,7 +42,7 @@ export function twilio(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     batch: [],
     optionalBatch: true,
     id: [joinedIf(isStreamEvent, [{ json: ['id'] }])],
-    earlierIdRules: earlierIdRules(),
+    earlierIdRules: twilioIdRules(),
     classify: (body) => (isIncomingMessage(body) ? ['received'] : undefined),
     type: [...STATUS, [{ json: ['EventType'] }], [{ json: ['type'] }]],
     defaultType: 'callback',
@@ -79,26 +80,6 @@ function isStreamEvent(body: unknown): boolean {
 /** Detects an incoming message that lacks the usual `SmsStatus=received`. */
 const isIncomingMessage = (body: unknown): boolean =>
   has(body, 'Body') && !['MessageStatus', 'SmsStatus', 'CallStatus', 'EventType'].some((name) => has(body, name));
-
-function earlierIdRules(): readonly EarlierIdRule[] {
-  const common = { unsplit: true, type: STATUS, defaultType: 'received' };
-  return [
-    {
-      ...common,
-      version: 1,
-      id: [
-        [{ json: ['MessageSid'] }, { json: ['MessageStatus'] }],
-        [{ json: ['MessageSid'] }, { json: ['SmsStatus'] }],
-        [{ json: ['CallSid'] }, { json: ['CallStatus'] }],
-        { header: 'i-twilio-idempotency-token' },
-      ],
-      // An earlier row with a different body is a duplicate for a message, which reaches each status once. For a call
-      // it is ambiguous, because a call has many callbacks with the same status.
-      onOtherBody: (body) => (has(body, 'CallStatus') ? 'ambiguous' : 'duplicate'),
-    },
-    { ...common, version: 2, id: [] },
-  ];
-}
 
 const HEADER = 'x-twilio-signature';
 const SETTINGS_HEADER = 'x-twilio-webhooks-signature-settings';

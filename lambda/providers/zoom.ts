@@ -1,3 +1,4 @@
+import { zoomIdRules } from '../upgrade/preset-id-rules.ts';
 import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
@@ -32,7 +33,7 @@ export function zoom(options: NoOptions = {}): ProviderPreset & KnownTypes<ZoomE
     id: ['uuid', 'session_id'].map((name) =>
       joinedIf(hasDownload, [{ json: ['event'] }, { json: ['event_ts'] }, { json: ['payload', 'object', name] }]),
     ),
-    earlierIdRules: [{ version: 2, id: [] }],
+    earlierIdRules: zoomIdRules(),
     type: [[{ json: ['event'] }]],
     eventTime: { from: { json: ['event_ts'] }, unit: 'ms' },
     secretFields: [['download_token']],

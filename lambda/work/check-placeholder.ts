@@ -3,6 +3,7 @@
  * the queue, without an inbox row or a history record, and is then dropped if the content has claimed the row. The worker
  * starts the wait, so that the content also comes first after a pause or a backlog.
  */
+
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { isPlaceholder, mayBePlaceholder, PLACEHOLDER_WAIT } from '../authoring/placeholder.ts';
 import type { Source } from '../authoring/source.ts';
@@ -10,6 +11,7 @@ import { isFinished } from '../core/inbox/inbox-row.ts';
 import type { Clock } from '../core/ports.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { type EpochMs, plus } from '../core/time.ts';
+import { wasTakenByPlaceholder } from '../upgrade/placeholder.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
 
 export interface PlaceholderDeps {
@@ -44,13 +46,7 @@ export async function checkPlaceholder(
   if (row === undefined || envelope.types.includes(row.type)) return PROCEED;
   // The message that replaces a failed redrive has no `parked`, but its lineage began when that redrive was sent.
   if (row.redrivenAt !== undefined && row.redrivenAt === lineage?.since) return PROCEED;
-  // An earlier release let a placeholder take over the row of discarded content, which has no message left. The hash
-  // shows that only if the content is not in the same delivery.
-  if (row.discard?.isCurrent === false && row.bodyHash === opened.event.bodyHash) {
-    const delivery = await deps.open(source, { ...envelope, itemIndex: 'all' });
-    const events =
-      delivery.kind === 'identified' ? delivery.items.flatMap((item) => (item.kind === 'event' ? item.event : [])) : [];
-    if (!events.some((event) => event.key === row.key && !isPlaceholder(source, event))) return PROCEED;
-  }
+  const openAll = () => deps.open(source, { ...envelope, itemIndex: 'all' });
+  if (await wasTakenByPlaceholder(source, row, opened.event, openAll)) return PROCEED;
   return { kind: 'drop', isFinished: isFinished(row) };
 }

@@ -10,6 +10,7 @@ import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 import type { RecordOutcomes } from '../receive/receive-events.ts';
 import { isWanted, toFirstEnvelope } from '../receive/rule-for.ts';
+import { wasQueuedAsOneEvent } from '../upgrade/envelope.ts';
 
 export interface SplitBatchDeps {
   readonly events: Pick<EventsQueue, 'sendAll'>;
@@ -43,17 +44,17 @@ export const isFromExpiredBatch = ({ parked }: WaitState): boolean =>
 export async function splitBatch(
   { events, clock, telemetry, recordOutcomes, window, readWindows, omitDiscarded }: SplitBatchDeps,
   source: Source,
-  { body, wait, receivedAt, types: queuedAs }: QueuedEnvelope,
+  envelope: QueuedEnvelope,
   { items, whole }: IdentifiedDelivery,
 ): Promise<boolean> {
+  const { body, wait, receivedAt } = envelope;
   const entries = items.flatMap((item) => (item.kind === 'event' ? [item.event] : []));
   const isRedrive = wait.parked !== undefined;
   const usable = isRedrive && omitDiscarded !== undefined ? await omitDiscarded(entries) : entries;
   const isLate = isRedrive && (await mayBeForgotten({ receivedAt }, clock.now(), window, readWindows));
   const mark = isLate ? EXPIRED_BATCH : undefined;
-  // If an earlier release queued the whole batch as one event, the batch had a handler. Entries that have none now are
-  // therefore parked instead of ignored.
-  const wasOneEvent = queuedAs[0] !== whole.types[0];
+  // Such a batch had a handler, so its entries that have none are parked instead of ignored.
+  const wasOneEvent = wasQueuedAsOneEvent(envelope, whole);
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
     wasOneEvent || isWanted(source, event) ? 'wanted' : 'ignored',
   );

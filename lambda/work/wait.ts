@@ -90,7 +90,7 @@ export function waitForSlot(
  * message that has been received before.
  */
 export const mustHideForSlot = ({ message, envelope: { wait } }: Received): boolean =>
-  mustStay(wait) || (wait.parked !== undefined && message.receives > 1);
+  wait.parked !== undefined && message.receives > 1;
 
 /**
  * Deletes the message of a finished event, and delays any other.
@@ -115,9 +115,7 @@ export async function endMessage(
   const delayAfter = (cause: RetryCause): DurationMs =>
     retryDelay(deps, { rule, caller: { kind: 'worker', receives } }, cause);
   const hopUntil = (notBefore: EpochMs, early?: EarlyRetry): Promise<MessageOutcome> =>
-    mustStay(wait)
-      ? hide(deps, message, between(deps.clock.now(), notBefore))
-      : hop(deps, received, afterAttempt(wait, notBefore, early), { until: notBefore, receives, isFirst: true });
+    hop(deps, received, afterAttempt(wait, notBefore, early), { until: notBefore, receives, isFirst: true });
   switch (outcome.kind) {
     case 'processed':
     case 'duplicate':
@@ -149,12 +147,6 @@ export async function endMessage(
       return assertNever(outcome);
   }
 }
-
-/**
- * Whether the message must not hop. Release 0.3 takes each hop of a redrive for a new redrive, and would send an
- * unconfirmed event again for each.
- */
-const mustStay = ({ parked }: WaitState): boolean => parked?.reason === 'unconfirmed';
 
 /** Replaces the message with one that has the state `wait`. If SQS does not accept it, the old one is hidden instead. */
 async function hop(

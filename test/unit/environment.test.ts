@@ -29,12 +29,10 @@ describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 're
   },
 );
 
-it('the sweep gets the inbox and the dedup window, but starts without them', () => {
+it('the sweep gets the inbox and the dedup window', () => {
   const variables = writeEnvironment('sweep', VALUES);
-  const { ONCEHOOK_INBOX_TABLE: _table, ONCEHOOK_DEDUP_WINDOW_DAYS: _window, ...earlier } = variables;
 
   expect(readEnvironment('sweep', variables)).toMatchObject({ inboxTable: 'inbox', dedupWindowDays: 14 });
-  expect(readEnvironment('sweep', earlier)).not.toHaveProperty('inboxTable');
 });
 
 it('a function gets only the variables that it needs', () => {

@@ -9,7 +9,7 @@ import { HISTORY, METRICS } from '../../../lambda/contract.ts';
 import { MAX_KEYS_AT_ONCE } from '../../../lambda/core/inbox/inbox-record.ts';
 import { between, days, type EpochMs, epochMs } from '../../../lambda/core/time.ts';
 import type { HistoryDays, HistoryRecord } from '../../../lambda/extensions/history/records/history-record.ts';
-import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../../lambda/extensions/history/records/timeline.ts';
+import { eventPartitions, positionAt } from '../../../lambda/extensions/history/records/timeline.ts';
 import type { HistorySpan } from '../../aws/inspection.ts';
 import { periodOf } from '../../aws/metrics.ts';
 import { isExpectedError } from '../../base/expected-error.ts';
@@ -32,7 +32,7 @@ export async function findHistoryStart(services: HistoryServices, span: HistoryS
 
 /** The first records of each index partition, oldest first. Expired ones are included, because they are evidence too. */
 async function readOldest({ history }: HistoryServices, from: number): Promise<readonly HistoryRecord[]> {
-  const partitions = EVENT_TIMELINES.flatMap(partitionsOf);
+  const partitions = eventPartitions();
   const query = {
     index: HISTORY.timeIndex,
     from: positionAt(from),

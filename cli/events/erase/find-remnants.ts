@@ -76,7 +76,7 @@ export function searchRemnants(
           const keys = page.filter((key) => isOfSource(itemOfRow(key)));
           for (const [key, { row, lastError }] of await readRows(services.inbox, keys)) {
             // An erasure keeps the error's name and time.
-            const content = [{ ...lastError, name: '', at: '' }, row.steps];
+            const content = [{ ...lastError, name: '', at: '', kind: '', quotedKind: '' }, row.steps];
             search(content, { ...itemOfRow(key), at: row.receivedAt, place: 'inbox row' });
           }
         }

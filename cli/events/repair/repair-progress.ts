@@ -23,7 +23,7 @@ export interface RepairProgress {
 /**
  * @param sources The pseudo-sources of the repair. One that includes a tenant counts only that tenant's repairs.
  * @param isExhaustive Also reads the index before the oldest event for which the repair is known to have been queued.
- * That finds the repairs that the CLI of release 0.4.0 added later, because it does not record that time.
+ * That finds stored repairs for which this time was not recorded.
  */
 export async function readProgress(
   services: HistoryServices,

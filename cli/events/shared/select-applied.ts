@@ -102,7 +102,7 @@ function isSelected(event: RecordedEvent, filter: EventFilter): boolean {
 export function wasReplayed(event: RecordedEvent, filter: EventFilter): boolean {
   if (event.inbox === undefined || !isFinished(event.inbox.row) || isSelected(event, filter)) return false;
   const { history, clearedApplications = [] } = event.inbox;
-  // Release 0.4.0 recorded only the time of a cleared application.
+  // A cleared application may have only a time, and no release.
   const times = history.flatMap(({ was, processedAt = '' }) =>
     was === 'processed' && processedAt !== '' ? { at: epochMs(Date.parse(processedAt)), release: undefined } : [],
   );

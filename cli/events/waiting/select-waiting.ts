@@ -1,7 +1,6 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
 
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
-import { LEGACY_TIMELINE } from '../../../lambda/extensions/history/records/timeline.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { matchesSource } from '../../base/source-filter.ts';
 import { suggestRedrive } from '../../inbox/redelivery-advice.ts';
@@ -26,7 +25,7 @@ export async function* selectWaiting(services: HistoryServices, given: EventFilt
   const earlierKeys = new Set<string>();
   for await (const { events } of searchHistory(services, {
     ...filter,
-    timelines: ['queued', LEGACY_TIMELINE],
+    timelines: ['queued'],
     oldestFirst: true,
   })) {
     for (const event of events.filter(({ record }) => record.state === 'queued')) {

@@ -11,13 +11,13 @@ import type { Put, TransactWriteItem as RawWrite, TransactWriteItemsCommandInput
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
-import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../../core/inbox/commit-positions.ts';
+import { positionsOf } from '../../core/inbox/commit-positions.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { withGuards } from '../../core/inbox/read-guard.ts';
 import { sequencesOf } from '../../core/inbox/sequence.ts';
 import { encodeOutboxRow } from '../../core/outbox/outbox-row.ts';
 import { buildProcessed } from './build-inbox-writes.ts';
-import { encodeMarkerRow, encodeNameRow } from './inbox-item.ts';
+import { encodeNameRow } from './inbox-item.ts';
 import { buildReleaseLock } from './lock-item.ts';
 import { buildAdvanceSequence } from './sequence-item.ts';
 
@@ -29,18 +29,8 @@ export interface TableNames {
   readonly sequences?: string | undefined;
 }
 
-/**
- * The position in the commit of the first marker, which is a row that records the event under an ID from an earlier
- * release. Markers come last, because they are written only if there is room.
- */
-export const positionOfMarkers = (request: CommitRequest): number =>
-  positionsOf(request).writes + request.writes.length + request.messages.length;
-
-const markersOf = (request: CommitRequest): readonly ChangeName[] =>
-  (request.claim.markers ?? []).slice(0, MAX_ITEMS_PER_COMMIT - positionOfMarkers(request));
-
 export const hasOnlyInboxRow = (request: CommitRequest): boolean =>
-  positionOfMarkers(request) === 1 && markersOf(request).length === 0;
+  positionsOf(request).writes + request.writes.length + request.messages.length === 1;
 
 /**
  * @throws OncehookError `INVALID_WORK` if the commit needs the outbox or sequences table, and this function has none.
@@ -67,7 +57,6 @@ export function buildCommit(tables: TableNames, request: CommitRequest): Transac
         const Item = encodeOutboxRow({ ...message, createdAt: at, dueAt: at, state: 'new', attempts: 0 });
         return { Put: { TableName: present(tables.outbox, 'outbox message'), Item } };
       }),
-      ...markersOf(request).map((id) => ({ Put: putMarker(tables.inbox, request, id) })),
     ],
   };
 }
@@ -84,17 +73,6 @@ function present(table: string | undefined, what: string): string {
   if (table !== undefined) return table;
   throw new OncehookError('INVALID_WORK', `this function has no table for an ${what}`, { retryable: false });
 }
-
-/**
- * Writes a marker row under one of the event's earlier IDs. The commit fails if an earlier release has claimed that ID
- * since it was read. Other markers and expired rows may be replaced.
- */
-const putMarker = (table: string, request: CommitRequest, id: ChangeName): Put => ({
-  TableName: table,
-  Item: encodeMarkerRow(id, request),
-  ConditionExpression: 'attribute_not_exists(id) OR attribute_exists(markerOf) OR expiresAt <= :now',
-  ExpressionAttributeValues: encodeItem({ ':now': Math.floor(request.committedAt / 1000) }),
-});
 
 const takeName = (table: string, request: CommitRequest, name: ChangeName): Put => ({
   TableName: table,

@@ -5,8 +5,7 @@
  * Each write is conditional on the token and status that were read, so it cannot overwrite an attempt that has started
  * or ended since. It also replaces the token, which has two effects:
  * - A consumer that read the row before the write fails its takeover, and decides again.
- * - The write's mark names the new token, and counts only while the row has it. An attempt by release 0.4, which does
- *   not know the mark, therefore voids it.
+ * - The write's mark names the new token, and counts only while the row has it.
  */
 
 import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
@@ -60,7 +59,7 @@ const whenStopped = (row: InboxRow): string[] => [
 export function buildHold(target: Target, row: InboxRow, action: OperatorAction): UpdateItemCommandInput {
   const isCleared = row.status === 'cleared';
   const hash = (isCleared || row.discard?.isCurrent === true) && { bodyHash: '' };
-  // A clear by release 0.4 leaves the discard's time on the row.
+  // A cleared row may still have the time of a discard, which the clear ended.
   const removes = [...whenStopped(row), ...(isCleared ? ['discardedUpToMs'] : [])];
   return change(target, row, { ...held(row.key, action, target.token), ...hash }, removes);
 }

@@ -1,6 +1,6 @@
 /**
  * The buckets of rate limits. They are items of the inbox table, because that table has a TTL. Enabling one on another
- * table would make a rollback fail: DynamoDB allows one change of that setting in an hour.
+ * table would make a failed deployment's rollback fail: DynamoDB allows one change of that setting in an hour.
  *
  * Each condition repeats the state that the change was chosen for, so two workers never get the same token or slot.
  */

@@ -18,7 +18,6 @@ import type { CommitRequest, EncodedWrite } from '../../core/inbox/commit-reques
 import { type CommitVerdict, readCancellation, readInboxRow } from '../../core/inbox/commit-verdict.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import { holdsFor } from '../../core/inbox/read-guard.ts';
-import { positionOfMarkers } from './build-commit.ts';
 import { decodeRow } from './inbox-item.ts';
 import {
   isConditionFailed,
@@ -40,8 +39,6 @@ export interface FailedWrite {
 
 export type CommitResult =
   | Exclude<CommitVerdict, { readonly kind: 'condition-failed' }>
-  /** Another row has been written under an ID that an earlier release gave this event. */
-  | { readonly kind: 'earlier-id-taken' }
   /** An item changed after `work.get` read it. */
   | { readonly kind: 'read-conflict' }
   /** `index` is the position among the request's `writes`. */
@@ -84,8 +81,6 @@ export async function sendTransaction(
       },
     );
     if (verdict.kind !== 'condition-failed') return verdict;
-    if (reasons.slice(positionOfMarkers(request)).some(({ Code }) => Code === 'ConditionalCheckFailed'))
-      return { kind: 'earlier-id-taken' };
     // A failed guard (the condition that `work.get` adds) is reported before the handler's own conditions, because the
     // handler may have built those from stale data.
     if (request.writes.some((write, n) => hasFailedGuard(write, reasons[positions.writes + n])))

@@ -1,6 +1,6 @@
 /**
  * Decides what an inbox row means for an operator. Commands and the console switch on this state, and do not decode the
- * row's marks. The stored status is not enough: so that earlier releases can read them, a hold is stored as `failed` and
+ * row's marks. The stored status is not enough, because a hold is stored as `failed` and
  * a discard as `parked`. What a row means for a worker is decided in `claim-verdict.ts` and `message-verdict.ts`.
  */
 import type { EpochMs } from '../time.ts';

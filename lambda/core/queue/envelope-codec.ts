@@ -102,7 +102,7 @@ function sourceIn(fields: Fields): string {
   return forTenant(source, tenant);
 }
 
-/** The state is stored among the envelope's own fields, where every release reads it. */
+/** The state is stored among the envelope's own fields. */
 function encodeWaitState(wait: WaitState): Fields {
   const { lineage, hop, early, slot, parked } = wait;
   const stored: Readonly<Record<keyof WaitState, Fields>> = {
@@ -171,10 +171,6 @@ function recordOf(value: unknown, problem: string): Fields {
   return Object.fromEntries(Object.entries(value));
 }
 
-/**
- * Reads `itemIndex`. A release that does not support the value `all` rejects it as not a number, and leaves the message
- * in the queue for a later release.
- */
 const itemIndexIn = (fields: Fields, name: string): number | 'all' =>
   fields[name] === 'all' ? 'all' : countIn(fields, name);
 

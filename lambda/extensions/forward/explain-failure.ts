@@ -3,7 +3,6 @@
  * row keeps 300 characters, so the likeliest cause comes first.
  */
 
-import { ROUTE_BUSY } from '../../core/inbox/stored-texts.ts';
 import { isDelivered, type PostResult } from '../../core/ports.ts';
 import type { RouteMark } from './protocol/route-mark.ts';
 import { firewallOf, markOf } from './response-origin.ts';
@@ -143,7 +142,7 @@ function adviceForMark(mark: RouteMark, response: PostResult, names: RouteNames)
 
 const MARKS: Readonly<Record<string, string>> = {
   'rolled-back': "rolled back. See the application's log.",
-  busy: ROUTE_BUSY,
+  busy: 'is busy.',
   'database-unavailable': "cannot reach its database. See the application's log.",
   missing: 'got no oncehook-forward header. Let your proxy pass it on.',
   malformed: 'cannot read the oncehook-forward header. Let your proxy pass it on unchanged.',

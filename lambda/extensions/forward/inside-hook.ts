@@ -1,7 +1,7 @@
 import { toFailure } from '../../process/handler/handle.ts';
 import { runAround } from '../../process/handler/hooks.ts';
 import type { Run, RunResult } from '../../process/store.ts';
-import { noteIfLate, stillWaiting } from '../../process/timed-out.ts';
+import { noteIfLate, stillWaiting, type TimeoutNote } from '../../process/timed-out.ts';
 
 const failed = (error: unknown): RunResult => ({ verdict: toFailure(error) });
 
@@ -19,7 +19,7 @@ export async function insideHook(
 ): Promise<RunResult> {
   const { rule, input, claim } = run;
   let result: RunResult | undefined;
-  const describe = (): string | undefined =>
+  const describe = (): TimeoutNote | undefined =>
     result && isFinal?.(result) ? undefined : stillWaiting(`in ${claim.store}() or the around hook`);
   if (rule.around === undefined) return noteIfLate(run, call(), describe).catch(failed);
   const hooked = runAround(rule.around, input.event, async () => {

@@ -1,3 +1,4 @@
+import { withKinds } from '../../core/failure-kind.ts';
 import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../../core/handler/sql-handler.ts';
 import { isDelivered, type PostResult } from '../../core/ports.ts';
 import { type EpochMs, hours, milliseconds, seconds } from '../../core/time.ts';
@@ -44,7 +45,10 @@ export function verdictOf(
   if (mark?.kind === 'lower-epoch') return staleEpoch(mark.epoch, {});
 
   const error = forwardFailed(explainFailure(response, call));
-  if (mark?.kind === 'busy') return { kind: 'retry-later', error, seconds: 1 + Math.floor(call.random * BUSY_SECONDS) };
+  if (mark?.kind === 'busy') {
+    const delaySeconds = 1 + Math.floor(call.random * BUSY_SECONDS);
+    return { kind: 'retry-later', error: withKinds(error, { kind: 'route-busy' }), seconds: delaySeconds };
+  }
   if (mark?.kind === 'database-unavailable')
     return { kind: 'unavailable', error: Object.assign(error, { name: DATABASE_UNAVAILABLE }) };
   if (mark?.kind === 'misconfigured' && mark.reason === 'incomplete-record') {

@@ -1,9 +1,10 @@
 import { HISTORY } from '../../contract.ts';
 import type { Clock, Invocation } from '../../core/ports.ts';
 import { between, type DurationMs, days, type EpochMs, hours, milliseconds, plus, seconds } from '../../core/time.ts';
+import { UNSORTED_TIMELINE } from '../../upgrade/history.ts';
 import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
-import { LEGACY_TIMELINE, partitionsOf, positionAt, type Timeline, timeOf } from './records/timeline.ts';
+import { partitionsOf, positionAt, type Timeline, timeOf } from './records/timeline.ts';
 
 export interface CleanupDeps {
   readonly table: Pick<HistoryTable, 'query' | 'read' | 'save'>;
@@ -23,13 +24,16 @@ const TIME_FOR_A_PAGE = seconds(2);
 
 /**
  * Deletes separately stored bodies that are past their retention and that no record refers to, and moves records out of
- * the legacy timeline.
+ * the unsorted timeline.
  */
 export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promise<void> {
   const { table, historyBodies, clock } = deps;
   const startedAt = clock.now();
 
-  async function forEachDue(timeline: Timeline, visit: (key: string) => Promise<void>): Promise<void> {
+  async function forEachDue(
+    timeline: Timeline | typeof UNSORTED_TIMELINE,
+    visit: (key: string) => Promise<void>,
+  ): Promise<void> {
     const query = { index: HISTORY.timeIndex, to: positionAt(startedAt + 1), limit: ITEMS_AT_ONCE };
     const visitShard = async (partition: string): Promise<void> => {
       let from: string | undefined;
@@ -45,7 +49,7 @@ export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promis
 
   try {
     // Saving recomputes the index keys. If the save loses to another writer, that writer has recomputed them.
-    await forEachDue(LEGACY_TIMELINE, async (key) => {
+    await forEachDue(UNSORTED_TIMELINE, async (key) => {
       const record = await table.read(key);
       if (record !== undefined) await table.save(record);
     });

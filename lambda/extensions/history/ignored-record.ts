@@ -9,7 +9,7 @@ import { isFinished } from '../../core/inbox/inbox-row.ts';
 import type { Chance, Clock } from '../../core/ports.ts';
 import { fromEnvelope } from '../../core/queue/envelope.ts';
 import { epochMs } from '../../core/time.ts';
-import { checkEarlierIds } from '../../process/earlier-ids.ts';
+import { checkEarlierIds } from '../../upgrade/earlier-rows.ts';
 import type { HistoryChange } from './records/history-change.ts';
 import type { HistoryRecord } from './records/history-record.ts';
 
@@ -41,10 +41,9 @@ export async function ignoredRecord(
 ): Promise<HistoryRecord> {
   if ((await deps.inbox.read(record.key)) !== undefined) return record;
 
-  // The check needs only the IDs and the hash. It gets no time for retries, because a failed history write is queued.
+  // The check needs only the IDs and the hash. It is not retried, because a failed history write is queued.
   const event = fromEnvelope(envelope, { rawBody: new Uint8Array(), bodyHash: ignoredHash }, undefined);
-  const noRetries = { endsAt: deps.clock.now(), signal: new AbortController().signal };
-  const verdict = await checkEarlierIds(deps, event, false, noRetries);
+  const verdict = await checkEarlierIds(deps.inbox.read, deps.clock, event, false);
   const ignored: HistoryRecord = { ...record, state: 'ignored', backfillUntil };
   if (verdict.kind === 'process') return ignored;
   if (verdict.kind !== 'ambiguous') return { ...record, rowKey: verdict.row.key };

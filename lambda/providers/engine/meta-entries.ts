@@ -42,10 +42,6 @@ function otherEvents(entry: unknown): readonly unknown[] {
 const withEntry = (change: unknown, entry: unknown): unknown =>
   isRecord(change) && isRecord(entry) ? { ...change, entry: pick(entry, ['id', 'time']) } : change;
 
-/** Removes `entry` from a change, restoring the body that earlier releases passed to handlers. */
-export const withoutEntry = (change: unknown): unknown =>
-  isRecord(change) ? Object.fromEntries(Object.entries(change).filter(([name]) => name !== 'entry')) : change;
-
 const pick = (record: Record<string, unknown>, names: readonly string[]): Record<string, unknown> =>
   Object.fromEntries(names.filter((name) => name in record).map((name) => [name, record[name]]));
 

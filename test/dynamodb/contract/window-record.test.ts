@@ -36,7 +36,7 @@ describe.each(dynamoStages)('the window record on %s', (_name, createStage) => {
           ...(windowDays && { expiresAt: Math.ceil((clock.now() - ageMs + days(windowDays)) / 1000) }),
         }),
       /** Returns the run's requests to the inbox. */
-      async sweep(dedupWindowDays: number | 'forever' | undefined, denied?: CommandName): Promise<readonly Call[]> {
+      async sweep(dedupWindowDays: number | 'forever', denied?: CommandName): Promise<readonly Call[]> {
         const calls: Call[] = [];
         stage.intercept((call) => {
           if (Object(call.input).TableName !== TABLES.inbox) return undefined;
@@ -45,7 +45,7 @@ describe.each(dynamoStages)('the window record on %s', (_name, createStage) => {
         });
         const parts = { dynamodb: stage.client, sqs: queues.client, clock, telemetry };
         const invocation = { endsAt: plus(clock.now(), 50_000), signal: new AbortController().signal };
-        await createSweepFunction({ ...config, ...(dedupWindowDays && { dedupWindowDays }) }, parts)({}, invocation);
+        await createSweepFunction({ ...config, dedupWindowDays }, parts)({}, invocation);
         stage.intercept(undefined);
         return calls;
       },
@@ -161,11 +161,5 @@ describe.each(dynamoStages)('the window record on %s', (_name, createStage) => {
 
     expect(queues.messages(CONFIG.outboxQueueUrl)).toHaveLength(1);
     expect(warnings).toMatchObject([['the dedup window could not be recorded', { reason: 'STORE_MISCONFIGURED' }]]);
-  });
-
-  it("is left alone by a sweep that has an earlier release's variables", async () => {
-    const { sweep, warnings } = await aSweep();
-
-    expect([await sweep(undefined), warnings]).toEqual([[], []]);
   });
 });

@@ -2,12 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { requireSignable } from '../../../cli/send/signable-source.ts';
 import { MAX_RECEIVES } from '../../../lambda/contract.ts';
 import type { Clock, ConsumerTelemetry, Telemetry } from '../../../lambda/core/ports.ts';
-import { plus, toEpochSeconds } from '../../../lambda/core/time.ts';
+import { plus, seconds, toEpochSeconds } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
-import { createSweepFunction } from '../../../lambda/entry/outbox-functions.ts';
+import { createSendDeps } from '../../../lambda/entry/outbox-functions.ts';
 import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
 import type { Consumer, Sources } from '../../../lambda/oncehook.ts';
+import { sweep } from '../../../lambda/outbox/sweep.ts';
 import { toApiEvent } from '../api-event.ts';
 import { CONFIG } from '../config.ts';
 import { createMemoryStage } from '../dynamodb-stage.ts';
@@ -119,9 +120,8 @@ export async function createPipeline(
     },
     /** Dispatches the outbox, and returns one invocation to run for each visible message. */
     async poll(): Promise<(() => Promise<void>)[]> {
-      const { inboxTable: _, ...outboxOnly } = config;
-      const sweep = createSweepFunction({ ...outboxOnly, sweepAfterSeconds: 0 }, parts());
-      await mustAwaitRequests(sweep)({}, invocation(60_000));
+      const deps = { ...createSendDeps(config, parts()), after: seconds(0) };
+      await mustAwaitRequests(() => sweep(deps, invocation(60_000)))();
       return QUEUES.flatMap(({ url, create, ...policy }) =>
         receive(world, url, Number.POSITIVE_INFINITY, 30_000, policy).map((message) => async () => {
           const response = await invoke(() =>

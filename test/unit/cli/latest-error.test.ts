@@ -1,3 +1,4 @@
+import { type FailureKind } from '../../../lambda/core/failure-kind.ts';
 import { expect, it } from 'vitest';
 import { extremesOf, readBacklog } from '../../../cli/records/waiting.ts';
 import { plus, toIso } from '../../../lambda/core/time.ts';
@@ -6,13 +7,13 @@ import { aMailer } from '../../support/history/a-mailer.ts';
 import { anOutage } from '../../support/history/an-outage.ts';
 import { T0 } from '../../support/manual-clock.ts';
 
-/** @param errors The name of each event's last error, its attempts and its message, oldest first. @returns the index shown. */
-async function shownOf(...errors: readonly (readonly [string, number, string?])[]): Promise<number> {
+/** @param errors The name of each event's last error, its attempts and its kind, oldest first. @returns the index shown. */
+async function shownOf(...errors: readonly (readonly [string, number, FailureKind?])[]): Promise<number> {
   const stack = await anOutage({ isOff: true });
   await stack.fail(['e1']);
   const inbox = (await readBacklog(stack.services)).sample[0]?.inbox ?? expect.fail();
-  const events = errors.map(([name, attempts, message = ''], n) => {
-    const lastError = { ...(inbox.lastError ?? expect.fail()), name, message, at: toIso(plus(T0, n)) };
+  const events = errors.map(([name, attempts, kind], n) => {
+    const lastError = { ...(inbox.lastError ?? expect.fail()), name, kind, at: toIso(plus(T0, n)) };
     return { record: undefined, inbox: { ...inbox, lastError, row: { ...inbox.row, attempts, lastError } } };
   });
   return Date.parse(extremesOf(events).latestError?.at ?? '') - T0;
@@ -42,12 +43,12 @@ it('prefers contention to a planned wait', async () => {
 });
 
 it.each([
-  ['CommitFailed', 'other transactions kept one of its items busy', 0],
-  ['CommitFailed', 'the commit got no response', 1],
-  ['ForwardFailed', 'app.example responded with 503. db.route is busy.', 0],
-  ['ForwardFailed', 'app.example responded with 500. db.route rolled back.', 1],
-])('of an error and a later %s with %j, the one at index %i is shown', async (name, message, shown) => {
-  expect(await shownOf(['Error', 1], [name, 0, message])).toBe(shown);
+  ['CommitFailed', 'commit-busy', 0],
+  ['CommitFailed', 'commit-unknown', 1],
+  ['ForwardFailed', 'route-busy', 0],
+  ['ForwardFailed', 'timeout', 1],
+] as const)('of an error and a later %s of the kind %s, the one at index %i is shown', async (name, kind, shown) => {
+  expect(await shownOf(['Error', 1], [name, 0, kind])).toBe(shown);
 });
 
 it("stats, doctor and the console show an API's error while two messages share a serialize key", async () => {

@@ -59,20 +59,6 @@ describe('an event that another store has applied', () => {
 
     expect((await process(anEvent(), endingAs(APPLIED), options)).kind).toBe(expected);
   });
-
-  it('is marked as processed even if an earlier release has claimed its previous ID meanwhile', async () => {
-    const { process, warnings } = await make();
-    const earlierIds = [{ eventId: 'old', idRule: 2, onOtherBody: 'ambiguous' }] as const;
-    async function runOnce() {
-      await process(anEvent({ eventId: 'old' }), credit());
-      return { verdict: APPLIED };
-    }
-
-    const outcome = await process(anEvent({ idRule: 3, earlierIds }), endingAs(APPLIED, { runOnce }));
-
-    expect(outcome.kind).toBe('processed');
-    expect(warnings).toMatchObject([{ message: expect.stringContaining('may apply it again') }]);
-  });
 });
 
 it.each([

@@ -6,7 +6,7 @@ import { T0 } from '../../support/manual-clock.ts';
 
 const NOW = plus(T0, 30_000);
 const DUE = plus(T0, 90_000);
-const lastError = { name: TIMED_OUT, message: stillWaiting('in step charge') };
+const lastError = { name: TIMED_OUT, ...stillWaiting('in step charge'), kind: 'timeout-in-step' };
 
 /** The row of an attempt that left its note at `T0`, and whose lease has ended. */
 const NOTED = { status: 'claimed', claimToken: 'a', timedOutBy: 'a', leaseUntil: NOW, failedAt: T0, lastError };

@@ -181,14 +181,10 @@ describe('a redrive that fails for long', () => {
     return backlog;
   }
 
-  it('hops as an ordinary message, so that release 0.3 does not take it for a new redrive', async () => {
-    const backlog = await redriven('permanent');
+  it.each(['permanent', 'unconfirmed'] as const)('hops as an ordinary message after a park as %s', async (reason) => {
+    const backlog = await redriven(reason);
 
     expect(backlog.queued()).toMatchObject([{ wait: { parked: undefined, force: true, hop: { sentAt: T0 } } }]);
-  });
-
-  it('stays hidden if the event was unconfirmed', async () => {
-    expect(inFlight(await redriven('unconfirmed'))).toBe(1);
   });
 });
 

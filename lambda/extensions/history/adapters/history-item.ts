@@ -2,6 +2,7 @@
  * The codec of history items. One item holds an event's metadata, tags and payload, so one write stores, retains or
  * erases all of them atomically. Each tag has a sparse index of its own.
  */
+
 import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import type { WireItem } from '../../../adapters/dynamodb/wire-item.ts';
 import { HISTORY } from '../../../contract.ts';
@@ -9,6 +10,7 @@ import { OncehookError } from '../../../core/errors.ts';
 import type { Envelope } from '../../../core/queue/envelope.ts';
 import { decodeEnvelope, encodeEnvelope } from '../../../core/queue/envelope-codec.ts';
 import type { EpochMs, EpochSeconds } from '../../../core/time.ts';
+import { upgradeHistoryRecord } from '../../../upgrade/history.ts';
 import type { HistoryRecord } from '../records/history-record.ts';
 import { EMPTY_ALL_SLOTS, RESPONSE_SLOTS, type SlotWrites } from '../records/route-response.ts';
 import { indexKeysOf, timelineOf } from '../records/timeline.ts';
@@ -120,14 +122,14 @@ export function decodeHistoryRecord(item: WireItem): HistoryRecord {
     throw new OncehookError('ROW_UNREADABLE', message, { retryable: false });
   }
   const expiresAt = item[HISTORY.ttlAttribute]?.N;
-  return {
+  return upgradeHistoryRecord({
     ...fields,
     key: item[HISTORY.partitionKey]?.S ?? '',
     revision: Number(item['revision']?.N),
     expiresAt: expiresAt === undefined ? undefined : (Number(expiresAt) as EpochSeconds),
     tags: HISTORY.tagIndexes.flatMap((name) => item[name]?.S ?? []),
     bodyId: item[HISTORY.bodyIndex]?.S,
-  };
+  });
 }
 
 export function decodePayload(item: WireItem): StoredPayload | undefined {

@@ -1,14 +1,9 @@
 import { sha256Hex } from '../../../core/inbox/inbox-key.ts';
+import { withUnsorted } from '../../../upgrade/history.ts';
 import { type HistoryRecord, isRetained } from './history-record.ts';
 
-/**
- * The part of the time index in which release 0daabcc kept both queued and parked records. The scheduled cleanup
- * empties it.
- */
-export const LEGACY_TIMELINE = 'unfinished';
-
 /** Parts of the time index, so that backfill and redrive read neither finished events nor the queued backlog. */
-export const EVENT_TIMELINES = ['ignored', 'queued', 'parked', 'other', LEGACY_TIMELINE] as const;
+const EVENT_TIMELINES = ['ignored', 'queued', 'parked', 'other'] as const;
 export type Timeline = (typeof EVENT_TIMELINES)[number] | 'bodies';
 
 /**
@@ -23,8 +18,12 @@ export function timelineOf(record: HistoryRecord): Timeline {
 }
 
 /** Every partition key of a timeline. */
-export const partitionsOf = (timeline: Timeline): readonly string[] =>
+export const partitionsOf = (timeline: string): readonly string[] =>
   Array.from({ length: SHARDS }, (_, shard) => `${timeline}#${shard}`);
+
+/** Every partition that can hold an event of these timelines. */
+export const eventPartitions = (timelines: readonly Timeline[] = EVENT_TIMELINES): readonly string[] =>
+  withUnsorted(timelines).flatMap(partitionsOf);
 
 /** The position that sorts before every item of that millisecond, and after every earlier item. */
 export const positionAt = (at: number): string => String(at).padStart(14, '0');

@@ -16,13 +16,13 @@ import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
 type Scene = Awaited<ReturnType<typeof createTestSystem>>;
 
 /** Adds queued records to the table's responses, because writing 100,000 items would take too long. */
-function addBacklog(h: Scene, count: number, isLegacy: boolean): OperatorHistory {
+function addBacklog(h: Scene, count: number): OperatorHistory {
   const { history } = requireHistory(h.services);
   const receivedAt = h.clock.now();
   const queued: HistoryRecord = { ...newRecord('', { types: ['paid'], receivedAt }, 'forever'), state: 'queued' };
   const entries = Array.from({ length: count }, (_, n) => {
     const key = `queued#backlog-${n}`;
-    return { key, ...indexKeysOf(isLegacy ? 'unfinished' : timelineOf(queued), key, receivedAt + n + 1, undefined) };
+    return { key, ...indexKeysOf(timelineOf(queued), key, receivedAt + n + 1, undefined) };
   });
   const partitions = Map.groupBy(entries, ({ partition }) => partition);
   const extended: OperatorHistory = {
@@ -82,29 +82,31 @@ async function counting<T>(h: Scene, read: () => Promise<T>): Promise<{ result: 
   return { result, requests: h.stage.calls.length - before };
 }
 
-it.each([
-  { isLegacy: false, view: 20, dlq: 27 },
-  { isLegacy: true, view: 74, dlq: 83 },
-])(
-  'lists parked events with the same number of requests beside 10,000 and 100,000 queued ones: %o',
-  async (expected) => {
-    const { isLegacy } = expected;
-    for (const count of [10_000, 100_000]) {
-      const h = await withParkedEvents();
-      await h.passDays(15);
-      if (isLegacy) await indexAsLegacy(h);
-      const history = addBacklog(h, count, isLegacy);
+it('lists parked events with the same number of requests beside 10,000 and 100,000 queued ones', async () => {
+  for (const count of [10_000, 100_000]) {
+    const h = await withParkedEvents();
+    await h.passDays(15);
+    const history = addBacklog(h, count);
 
-      const view = await counting(h, () => listParked({ ...h.services, history }));
-      const dlq = await counting(h, () => h.json('dlq list'));
+    const view = await counting(h, () => listParked({ ...h.services, history }));
+    const dlq = await counting(h, () => h.json('dlq list'));
 
-      const events = [{ eventId: 'with-row' }, { eventId: 'without-row' }];
-      expect({ isLegacy, view: view.requests, dlq: dlq.requests }).toEqual(expected);
-      expect(view.result).toMatchObject({ events: events.toReversed(), isTruncated: isLegacy });
-      expect(dlq.result).toMatchObject(events);
-    }
-  },
-);
+    const events = [{ eventId: 'with-row' }, { eventId: 'without-row' }];
+    expect({ view: view.requests, dlq: dlq.requests }).toEqual({ view: 20, dlq: 27 });
+    expect(view.result).toMatchObject({ events: events.toReversed(), isTruncated: false });
+    expect(dlq.result).toMatchObject(events);
+  }
+});
+
+it('lists the parked events of the unsorted timeline before the cleanup has run', async () => {
+  const h = await withParkedEvents();
+  await h.passDays(15);
+  await indexAsLegacy(h);
+
+  const events = [{ eventId: 'with-row' }, { eventId: 'without-row' }];
+  expect(await listParked(h.services)).toMatchObject({ events: events.toReversed(), isTruncated: false });
+  expect(await h.json('dlq list')).toMatchObject(events);
+});
 
 it('the cleanup reindexes unfinished records that release 0daabcc wrote, without changing their contents', async () => {
   const h = await withParkedEvents();
@@ -123,7 +125,7 @@ it('the cleanup reindexes unfinished records that release 0daabcc wrote, without
 describe('listing events with the status filter "failed"', () => {
   it('reads only the attention index when nothing has failed', async () => {
     const h = await createTestSystem();
-    const history = addBacklog(h, 2000, false);
+    const history = addBacklog(h, 2000);
 
     expect(await counting(h, () => listEvents({ ...h.services, history }, { status: 'failed' }))).toEqual({
       result: { events: [], cursor: undefined },
@@ -134,7 +136,7 @@ describe('listing events with the status filter "failed"', () => {
   it('pages through the failed events even if 2,000 other events are unfinished', async () => {
     const h = await createTestSystem();
     for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'failing');
-    const services = { ...h.services, history: addBacklog(h, 2000, false) };
+    const services = { ...h.services, history: addBacklog(h, 2000) };
 
     const { events, cursor } = await listEvents(services, { status: 'failed', limit: 2 });
 
@@ -147,7 +149,7 @@ describe('listing events with the status filter "failed"', () => {
 
   it("does not lengthen the console's refresh interval, unlike a filter that reaches the read limit", async () => {
     const h = await createTestSystem();
-    addBacklog(h, 2000, false);
+    addBacklog(h, 2000);
     const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };
     const connect = async () => ({ deployment: { ...h.deployment, isLocal: false }, monitoring });
     const server = await listen(
@@ -166,7 +168,7 @@ describe('listing events with the status filter "failed"', () => {
     h.setOutage(true);
     await h.deliver('e1', 'failing', {}, why === 'keeps no history' ? 'private' : 'shop');
     h.setOutage(false);
-    const services = { ...h.services, history: addBacklog(h, 2000, false) };
+    const services = { ...h.services, history: addBacklog(h, 2000) };
 
     expect(await listEvents(services, { status: 'failed' })).toEqual({ events: [], cursor: undefined });
   });
@@ -179,7 +181,7 @@ describe('listing events with the status filter "failed"', () => {
     await h.deliver('e1', 'failing');
     await copyRow(h, count, nameOf);
     const list = (size: number) => {
-      addBacklog(h, size, false);
+      addBacklog(h, size);
       return counting(h, () => h.json('events list --status failed'));
     };
 
@@ -192,7 +194,7 @@ describe('listing events with the status filter "failed"', () => {
     const h = await createTestSystem();
     await h.deliver('e1', 'failing');
     await copyRow(h, 1200, (n) => ['private', `p${n}`]);
-    const services = { ...h.services, history: addBacklog(h, 3000, false) };
+    const services = { ...h.services, history: addBacklog(h, 3000) };
 
     const { cursor } = await listEvents(services, { status: 'failed' });
     expect.soft(Math.max(...h.stage.calls.map(({ input }) => Object(input).Limit ?? 0))).toBeLessThan(200);

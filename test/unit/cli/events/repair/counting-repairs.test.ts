@@ -1,14 +1,13 @@
-/** The requests with which `events repair --stop` counts the repairs. */
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { expect, it } from 'vitest';
-import { EVENT_TIMELINES, partitionsOf } from '../../../../../lambda/extensions/history/records/timeline.ts';
+import { eventPartitions } from '../../../../../lambda/extensions/history/records/timeline.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
 
 const STOP = ['events', 'repair', 'tenfold', '--stop'];
 
 /** One page of a search queries each partition of the time index. */
-const PARTITIONS = EVENT_TIMELINES.flatMap(partitionsOf).length;
+const PARTITIONS = eventPartitions().length;
 
 /** The repairs of `bad` events are queued, and `good` events arrived before those. */
 async function aQueuedRepair(good: number, bad: number) {

@@ -3,12 +3,9 @@
  *
  * It is separate from the preset's `id`, which a source's own `id` function receives, and which a copy of the preset may
  * extend. `earlierIdRules` would change the IDs of those sources too.
- *
- * Every event of the type must get the longer ID, so that the usual ID is free for the marker of `process/earlier-ids.ts`.
- * If one event kept that row and failed, an earlier release would take the row over and apply another event again.
  */
-import { idAt } from './event-id.ts';
-import type { AnyPreset, IdLocation } from './preset.ts';
+import { idAt } from '../providers/engine/event-id.ts';
+import type { AnyPreset, IdLocation } from '../providers/engine/preset.ts';
 
 /** A symbol keeps the rule out of the public types and the source snapshot. A spread of the preset copies it. */
 const LONGER_ID = Symbol.for('oncehook.longerId');

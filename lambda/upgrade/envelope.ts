@@ -7,16 +7,20 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
+import type { Slot } from '../core/queue/wait-state.ts';
 import { hasPlaceholder } from '../providers/engine/event-id.ts';
-import { hasChangedRules } from '../receive/event-id.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
+import { hasChangedRules } from './event-ids.ts';
 
 /**
  * Whether the envelope's ID or types may come from an earlier version of the ID rule. Whole batches are excluded,
- * because they are identified when they are split.
+ * because they are identified when they are split. An event gets no longer ID here, because history would then store an
+ * erased payload again under that ID.
  */
 export const needsUpgrade = ({ provider }: Source, { idRule, itemIndex, eventId }: Envelope): boolean =>
-  idRule === undefined && itemIndex !== 'all' && (hasChangedRules(provider) || hasPlaceholder(eventId));
+  idRule === undefined &&
+  itemIndex !== 'all' &&
+  (hasChangedRules(provider) || hasPlaceholder(eventId));
 
 /** Whether IDs may depend on the request URL, which envelopes do not keep. */
 export const hashesUrl = ({ provider: { scheme } }: Source): boolean =>
@@ -34,7 +38,7 @@ export function upgradeEnvelope<E extends Envelope>(
 ): E {
   if (isBatch && envelope.itemIndex === undefined) {
     if (source.provider.optionalBatch !== true) return envelope;
-    // The batch was queued as one event. It keeps that type, which tells `splitBatch` that it had a handler.
+    // The batch was queued as one event. It keeps that type, which `wasQueuedAsOneEvent` reads.
     return { ...envelope, eventId: whole.eventId, itemIndex: 'all' };
   }
   const item = items[Number(envelope.itemIndex ?? 0)];
@@ -47,3 +51,10 @@ export function upgradeEnvelope<E extends Envelope>(
 
 const hasHadId = (event: InboundEvent, id: string): boolean =>
   [event, ...(event.earlierIds ?? [])].some(({ eventId }) => eventId === id);
+
+/** Whether an earlier release queued this whole batch as one event, which shows that the batch had a handler. */
+export const wasQueuedAsOneEvent = ({ types }: Envelope, whole: InboundEvent): boolean => types[0] !== whole.types[0];
+
+/** A slot of 0.4.0 names only its rate, so it belongs to any limit with that rate. */
+export const upgradeSlot = (slot: Slot, { rule, hasKey }: Pick<Slot, 'rule' | 'hasKey'>): Slot =>
+  slot.rule === undefined ? { ...slot, rule, hasKey } : slot;

@@ -1,0 +1,114 @@
+/**
+ * Recognizes events that an earlier release stored under a different ID.
+ *
+ * | Row under the earlier ID       | Same event                    | Cannot tell | Another event |
+ * | ------------------------------ | ----------------------------- | ----------- | ------------- |
+ * | finished                       | duplicate                     | park        | process       |
+ * | unfinished or cleared          | continue under the earlier ID | park        | process       |
+ *
+ * An equal body hash means the same event. If the hashes differ, the preset's `onOtherBody` decides. Continuing under
+ * the earlier ID keeps the same step keys and outbox IDs.
+ *
+ * Releases from 0daabcc to 0.23.1 also wrote a *marker* under each earlier ID that had no row, so that the release before
+ * them would see a duplicate during a deployment. A marker is not an event's row, and its `markerOf` names that row.
+ */
+import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
+import type { EarlierId, InboundEvent } from '../core/event.ts';
+import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished } from '../core/inbox/inbox-row.ts';
+import type { FailureSummary } from '../core/outcome.ts';
+import type { Clock } from '../core/ports.ts';
+
+export type EarlierVerdict =
+  | { readonly kind: 'process' }
+  | {
+      readonly kind: 'duplicate' | 'continue' | 'ambiguous';
+      /** The row under the earlier ID. */
+      readonly row: InboxRow;
+      /** Whether the event also has an unfinished row under its current ID, which must be closed. */
+      readonly hasOwnRow: boolean;
+    };
+
+export const ambiguousWith = (row: InboxRow): FailureSummary => ({
+  name: AMBIGUOUS_ID,
+  message: `this may be a retry of ${row.key}, stored under another ID. If so, discard it; otherwise run dlq redrive --process-ambiguous`,
+});
+
+/**
+ * @param readRow A strongly consistent read.
+ * @param force An operator decided that an ambiguous event is new. It does not override a certain duplicate.
+ */
+export async function checkEarlierIds(
+  readRow: InboxStore['read'],
+  clock: Pick<Clock, 'now'>,
+  event: InboundEvent,
+  force: boolean,
+): Promise<EarlierVerdict> {
+  const read = async (key: string): Promise<InboxRow | undefined> => {
+    const row = await readRow(key);
+    return row === undefined || isExpired(row, clock.now()) ? undefined : row;
+  };
+
+  const matches: { readonly kind: 'duplicate' | 'continue' | 'ambiguous'; readonly row: InboxRow }[] = [];
+  for (const earlier of event.earlierIds ?? []) {
+    const row = await read(inboxKey(event.source, earlier.eventId));
+    if (row === undefined) continue;
+    const kind = compare(event, earlier, row);
+    if (kind !== 'distinct') matches.push({ kind, row });
+  }
+  const match =
+    matches.find(({ kind, row }) => kind === 'continue' && row.wasCleared === true) ??
+    matches.find(({ kind }) => kind === 'duplicate') ??
+    matches.find(({ kind }) => kind === 'continue') ??
+    (force ? undefined : matches[0]);
+  if (match === undefined) return { kind: 'process' };
+
+  const own = await read(event.key);
+  if (own === undefined || own.markerOf !== undefined) return { ...match, hasOwnRow: false };
+  // The current row takes precedence if an operator cleared it, or if it finished other than as a duplicate of the
+  // earlier row.
+  const isSettled = isFinished(own) && own.appliedAs !== match.row.key;
+  if (isSettled || own.wasCleared === true) return { kind: 'process' };
+  return { ...match, hasOwnRow: !isFinished(own) };
+}
+
+function compare(
+  event: InboundEvent,
+  { idRule, onOtherBody, shared, retryCounter }: EarlierId,
+  row: InboxRow,
+): 'duplicate' | 'continue' | 'ambiguous' | 'distinct' {
+  if (row.markerOf !== undefined || (row.idRule ?? 0) > idRule) return 'distinct';
+  if (onOtherBody !== 'duplicate' && !hasSameBody(event, row, retryCounter)) return onOtherBody;
+  if (shared === undefined) return isFinished(row) ? 'duplicate' : 'continue';
+  // The hash covers the whole batch, so it cannot show which of the entries with this ID the row belongs to.
+  return shared === 'delivery' && isFinished(row) ? 'duplicate' : 'ambiguous';
+}
+
+/** The most retries that HubSpot makes. The limit is HubSpot's because its bodies contain a retry counter. */
+const MAX_RETRIES = 10;
+
+/** The row has only a hash, so each value of the retry counter is tried. */
+function hasSameBody({ bodyHash, rawBody }: InboundEvent, row: InboxRow, retryCounter: string | undefined): boolean {
+  if (row.bodyHash === bodyHash) return true;
+  if (retryCounter === undefined) return false;
+  const text = Buffer.from(rawBody).toString();
+  const withCount = (count: number): string =>
+    text.replace(/("(\w+)":\s*)\d+/g, (field, start, name) => (name === retryCounter ? `${start}${count}` : field));
+  return Array.from({ length: MAX_RETRIES + 1 }, (_, count) => sha256Hex(withCount(count))).includes(row.bodyHash);
+}
+
+/** The event as the release that wrote `row` identified it. */
+export const underEarlierId = (event: InboundEvent, { key, eventId, idRule }: InboxRow): InboundEvent => ({
+  ...event,
+  key,
+  eventId,
+  idRule,
+  earlierIds: undefined,
+});
+
+/**
+ * A marker row reserves one event's ID from an earlier release, which can equal another event's current ID. So a marker
+ * blocks only events that an earlier release identified, which have no `idRule`.
+ */
+export const isMarkerOfAnother = (row: InboxRow, event: InboundEvent): boolean =>
+  row.markerOf !== undefined && event.idRule !== undefined;

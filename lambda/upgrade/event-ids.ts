@@ -1,0 +1,140 @@
+/**
+ * Computes the IDs that earlier releases gave an event.
+ *
+ * IDs are stored data, so the way they are derived (the ID rule) has a version, which all presets share. A preset's
+ * own changes are in `preset-id-rules.ts` and `longer-id.ts`. These changes apply to all presets:
+ *
+ * 1. Commit f4b8760. Placeholders such as `null` were IDs. An event without an ID had the hash of the body and its
+ *    position.
+ * 2. Commit 7e2a0ef. Placeholders are skipped. If the signed text is not the body, the signed text is hashed.
+ * 3. A batch entry without an ID has the hash of its own content, because providers regroup entries when they retry.
+ *
+ * Each change must be supported indefinitely, so add a field to an ID only on evidence of a collision. Do not hash JSON
+ * whose large numbers have been rounded, because that merges different events.
+ */
+
+import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
+import type { EarlierId, InboundEvent } from '../core/event.ts';
+import { bodyEventId, inboxEventId } from '../core/inbox/inbox-key.ts';
+import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-id.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+import { typesAt } from '../providers/engine/read-location.ts';
+import type { Entry, IdContext } from '../receive/id-context.ts';
+import { longerIdOf } from './longer-id.ts';
+
+/** The version of the current ID rule. */
+export const ID_RULE = 3;
+const EARLIER_VERSIONS = [2, 1];
+
+export type Ids = Pick<InboundEvent, 'eventId' | 'idRule' | 'earlierIds'>;
+
+/** How the current rule identifies an entry. */
+interface Current {
+  /** The ID in the delivery, if it has one. */
+  readonly given: string | undefined;
+  readonly eventId: string;
+  /** The ID that the entry's content gives it. */
+  contentId(): string;
+  /** Applies the source's own `id` function. Returns `undefined` if that fails. */
+  override(event: Pick<IdentifiableEvent, 'id' | 'type' | 'body'>): string | undefined;
+}
+
+/** Whether earlier releases may have identified or classified the preset's events differently. */
+export const hasChangedRules = ({ earlierIdRules, batch, classify }: AnyPreset): boolean =>
+  earlierIdRules !== undefined || batch !== undefined || classify !== undefined;
+
+/** The ID that replaces the usual one, if the event has one. A preset with changed rules gives none. */
+export const longerIdFor = ({ id, provider }: Source, body: unknown): string | undefined =>
+  id === undefined && !hasChangedRules(provider) ? longerIdOf(provider, body) : undefined;
+
+/** The event's ID, and its earlier IDs where they differ. */
+export function allIdsOf(context: IdContext, entry: Entry, current: Current): Ids {
+  const { source, allHeaders } = context;
+  const { provider } = source;
+  const { body, types } = entry;
+  const { given, eventId } = current;
+  const longer = longerIdFor(source, body);
+  if (longer !== undefined) {
+    // A row under the usual ID may be this event's even if the body differs. `legacyIds: false` does not skip the check,
+    // because a source may have set it when the preset had no earlier IDs.
+    const usual: EarlierId = { eventId, idRule: ID_RULE, onOtherBody: 'duplicate' };
+    return { eventId: inboxEventId(longer), idRule: ID_RULE, earlierIds: [usual] };
+  }
+  // The source may have had no `id` function until this deployment, and so may have stored the event under its longer ID.
+  const replaced = hasChangedRules(provider) ? undefined : longerIdOf(provider, body);
+  if (replaced !== undefined && inboxEventId(replaced) !== eventId)
+    return { eventId, earlierIds: [{ eventId: inboxEventId(replaced), idRule: ID_RULE, onOtherBody: 'duplicate' }] };
+  if (!hasChangedRules(provider) && literalIdAt(provider, allHeaders, body) === given) return { eventId };
+
+  const earlierIds: EarlierId[] = [];
+  if (given === undefined && provider.unnamed === 'position' && source.legacyIds !== false) {
+    // The source may have identified its entries by content until this deployment.
+    const byContent = current.override({ id: current.contentId(), type: types[0], body });
+    if (byContent !== undefined && byContent !== eventId)
+      earlierIds.push({ eventId: byContent, idRule: ID_RULE, onOtherBody: 'distinct' });
+  }
+  for (const version of source.legacyIds === false && !context.isUpgrade ? [] : EARLIER_VERSIONS) {
+    const earlier = earlierId(context, entry, current, version);
+    if (earlier !== undefined && [current, ...earlierIds].every((known) => known.eventId !== earlier.eventId))
+      earlierIds.push(earlier);
+  }
+  return { eventId, idRule: ID_RULE, ...(earlierIds.length > 0 && { earlierIds }) };
+}
+
+function earlierId(context: IdContext, entry: Entry, current: Current, version: number): EarlierId | undefined {
+  const { source, allHeaders, hashes } = context;
+  const { provider } = source;
+  const rule = provider.earlierIdRules?.find((earlier) => earlier.version >= version);
+  const isUnsplit = rule?.unsplit === true && entry.itemIndex !== undefined;
+  const body = isUnsplit ? context.value : (rule?.body?.(entry.body) ?? entry.body);
+  const given = (version === 1 ? literalIdAt : idAt)({ id: rule?.id ?? provider.id }, allHeaders, body);
+
+  const hash = version === 1 ? hashes.body : hashes.signed;
+  let id = given === undefined ? bodyEventId(hash, isUnsplit ? undefined : entry.itemIndex) : inboxEventId(given);
+  if (given === undefined && provider.unnamed === 'delivery' && (version === 1 || entry.occurredAt === undefined)) {
+    // This earlier ID included the time of receipt, so no row can exist under it for a new delivery.
+    if (!context.isUpgrade) return undefined;
+    id = `${id}_${context.receivedAt}`;
+  }
+  const [type = entry.types[0]] =
+    rule?.type === undefined ? [] : typesAt({ ...rule, type: rule.type }, allHeaders, body);
+  const eventId = current.override({ id, type, body });
+  if (eventId === undefined) return undefined;
+
+  const verdict =
+    given === undefined ? 'duplicate' : hasPlaceholder(given) ? 'distinct' : (rule?.onOtherBody ?? 'ambiguous');
+  const onOtherBody = typeof verdict === 'function' ? verdict(body) : verdict;
+  const { retryCounter } = rule ?? {};
+  return {
+    eventId,
+    idRule: version,
+    onOtherBody,
+    ...(retryCounter !== undefined && { retryCounter }),
+    ...(isUnsplit && { shared: 'delivery' }),
+  };
+}
+
+/** Returns a function that marks the earlier IDs which an event shares with other events of its batch. */
+export function createCollisionMarker(events: readonly InboundEvent[]): (event: InboundEvent) => InboundEvent {
+  const holders = new Map<string, Set<string>>();
+  for (const event of events) {
+    for (const { eventId } of [event, ...(event.earlierIds ?? [])]) {
+      holders.set(eventId, (holders.get(eventId) ?? new Set<string>()).add(event.eventId));
+    }
+  }
+  const mark = ({ shared = 'collision', ...earlier }: EarlierId): EarlierId =>
+    holders.get(earlier.eventId)?.size === 1 ? earlier : { ...earlier, shared };
+  return (event) => (event.earlierIds === undefined ? event : { ...event, earlierIds: event.earlierIds.map(mark) });
+}
+
+/** Whether an earlier release gave the event a type that has a rule. Those releases had no wildcards. */
+export function hadRule(
+  { provider, rules, legacyIds }: Source,
+  { body, headers = {} }: Partial<Pick<InboundEvent, 'body' | 'headers'>>,
+): boolean {
+  if (legacyIds === false || body === undefined) return false;
+  return (provider.earlierIdRules ?? []).some(
+    ({ type, defaultType }) =>
+      type !== undefined && typesAt({ type, defaultType }, headers, body).some((earlier) => rules.has(earlier)),
+  );
+}

@@ -1,0 +1,40 @@
+/** Adds to a stored inbox row the attributes that earlier releases did not write, as far as they can be derived. */
+import type { Fields } from '../core/encoding/fields.ts';
+import type { FailureKind, FailureKinds } from '../core/failure-kind.ts';
+import { AMBIGUOUS_ID } from '../core/inbox/inbox-row.ts';
+import { isRecord } from '../core/unknown-value.ts';
+
+/** Returns the row's attributes as this release would have stored them. */
+export function upgradeRow(row: Fields): Fields {
+  const { lastError } = row;
+  if (!isRecord(lastError) || lastError['kind'] !== undefined) return row;
+  return {
+    ...row,
+    lastError: { ...lastError, ...kindsInMessage(String(lastError['message']), String(row['type'])) },
+    // Before 0.2.0, only the last error said that an event's ID was ambiguous.
+    ...(row['ambiguity'] === undefined && lastError['name'] === AMBIGUOUS_ID && { ambiguity: lastError }),
+  };
+}
+
+/** Up to 0.23.1, only these words told one kind of failure from another. */
+const WORDS: readonly (readonly [FailureKind, RegExp])[] = [
+  ['erased', /^erased$/],
+  ['slot-wait', /^waiting for a slot of the topic's rateLimit$/],
+  ['unrecorded-step', /^record a step:/],
+  ['late-retry', /^the retry would start so late/],
+  ['timeout-in-step', /^the handler was still waiting in step /],
+  ['timeout', /^the handler was still waiting/],
+  ['route-busy', /db\.route is busy\.$/],
+  ['commit-busy', /^other transactions kept/],
+  ['commit-unknown', /^(the commit got no response|The event was applied)/],
+];
+
+const kindIn = (message: string): FailureKind | undefined => WORDS.find(([, words]) => words.test(message))?.[0];
+
+function kindsInMessage(message: string, topic: string): FailureKinds {
+  const quotedAt = message.indexOf('the handler was still waiting', 1);
+  return {
+    kind: message === `the consumer has no handler for the topic ${topic}` ? 'no-handler' : kindIn(message),
+    quotedKind: quotedAt === -1 ? undefined : kindIn(message.slice(quotedAt)),
+  };
+}
