@@ -1,60 +1,23 @@
 import { UserError } from '../core/user-error.ts';
-import { tables } from './tables.ts';
-
-/** A DynamoDB action that handlers can be granted on a table, without the `dynamodb:` prefix. */
-export type TableAction =
-  | 'PutItem'
-  | 'UpdateItem'
-  | 'DeleteItem'
-  | 'ConditionCheckItem'
-  | 'GetItem'
-  | 'BatchGetItem'
-  | 'Query';
-
-/** A key attribute. A name alone means type `S`. */
-export type KeyAttribute = string | { readonly name: string; readonly type: 'S' | 'N' | 'B' };
-
-/** A table for the construct to create, or the name of an existing table to import. */
-export type TableDefinition = { readonly actions?: readonly TableAction[] } & (
-  | { readonly partitionKey: KeyAttribute; readonly sortKey?: KeyAttribute }
-  | { readonly import: string }
-);
-
-export type TableDefinitions = Readonly<Record<string, TableDefinition>>;
-
-const DEFINITIONS = /* @__PURE__ */ Symbol.for('oncehook.tableDefinitions');
 
 /**
- * Declares tables and returns their names by key. The construct creates or imports them if the entry module exports the
- * result as `tables`.
+ * Always throws. Without this export, a type error would invite the user to delete the call, and the next deployment
+ * would remove the tables that it declared from the stack.
  *
- * @deprecated Pass CDK tables in the construct's `tables` prop, and import `tables` from `oncehook`.
+ * @deprecated Synthesize the app, and follow the steps in the error.
+ * @hidden
  */
-export function defineTables<const T extends TableDefinitions>(
-  definitions: T,
-): { readonly [Key in Extract<keyof T, string>]: string } {
-  const problems = Object.entries(definitions).flatMap(([key, definition]) =>
-    problemsOf(definition).map((problem) => `table ${key}: ${problem}`),
-  );
-  if (problems.length > 0) throw new UserError(problems.join('\n'));
-
-  const getters = Object.keys(definitions).map((key) => [key, { enumerable: true, get: () => tables[key] }]);
-  return Object.create(Object.prototype, { ...Object.fromEntries(getters), [DEFINITIONS]: { value: definitions } });
-}
-
-/** The definitions behind a result of {@link defineTables}, or `undefined` for any other value. */
-export const describeTables = (value: unknown): TableDefinitions | undefined =>
-  Object.getOwnPropertyDescriptor(value ?? {}, DEFINITIONS)?.value;
-
-/** The construct validates keys and actions. */
-function problemsOf(definition: TableDefinition): readonly string[] {
-  const known = 'import' in definition ? ['import', 'actions'] : ['partitionKey', 'sortKey', 'actions'];
-  const required = 'import' in definition ? definition.import : definition.partitionKey;
-  const name = typeof required === 'object' ? required.name : required;
-  return [
-    ...Object.keys(definition).flatMap((option) =>
-      known.includes(option) ? [] : `unknown option ${option}; the options are ${known.join(', ')}`,
-    ),
-    ...((name ?? '') === '' ? [`${known[0]} needs a name`] : []),
-  ];
+export function defineTables<Definitions extends object>(definitions: Definitions): Record<keyof Definitions, string> {
+  throw new UserError(`defineTables is not supported. Move its tables (${Object.keys(definitions).join(', ')}) into your CDK app with these steps, or a deployment replaces them with empty ones.
+1. For each table's <key>, find the logical ID that contains "StorageTables<key>" among the deployed stack's resources, in the CloudFormation console. Eight hexadecimal digits follow the key.
+2. Create the table before the Oncehook construct, in place of any table that the app has for that key. Give it the same sort key and key types as before, and the logical ID in quotes:
+  import * as dynamodb from 'aws-cdk-lib/aws-dynamodb';
+  const <key> = new dynamodb.TableV2(stack, 'Table-<key>', { partitionKey: { name: '<partition key>', type: dynamodb.AttributeType.STRING }, pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true } });
+  (<key>.node.defaultChild as dynamodb.CfnGlobalTable).overrideLogicalId(<logical ID>);
+For a table with "import", use dynamodb.TableV2.fromTableName instead.
+3. Add it to the construct's tables prop. If it had actions, write <key>: { table: <key>, actions: […] }.
+  tables: { <key> },
+4. Replace the call of defineTables with this line. If the same module uses tables, also import it.
+  export { tables } from 'oncehook';
+5. Run npx cdk diff. Deploy only if it adds, removes and replaces none of these tables. If it shows that one loses its encryption key or deletion protection, set that prop too.`);
 }

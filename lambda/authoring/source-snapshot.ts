@@ -6,10 +6,10 @@ import { UserError } from '../core/user-error.ts';
 import type { Source } from './define-sources.ts';
 
 /** Raise it when an older CLI would misread a snapshot. That CLI then falls back to the application's code. */
-const VERSION = 1;
+const VERSION = 2;
 
-/** The version of a source with `findTenant`, whose URL, secrets and keys an older CLI would get wrong. */
-const TENANTS_VERSION = 2;
+/** Version 1 has the same fields, except `findTenant`. */
+const READABLE_VERSIONS = [1, VERSION];
 
 /** The placeholder that is stored instead of each function, so that the CLI knows that the option was set. */
 const CODE = '$code';
@@ -17,7 +17,7 @@ const CODE = '$code';
 /** The key of a receiver's snapshots in the template's `Metadata` section. */
 export const snapshotsKey = (receiver: string): string => `Oncehook${receiver}Sources`;
 
-/** The key of the snapshots with `findTenant`. The CLI of release 0.4 rejects a whole list if it cannot read one entry. */
+/** A deployed stack may have its snapshots with `findTenant` under this key instead. It is only read. */
 export const tenantSnapshotsKey = (receiver: string): string => `${snapshotsKey(receiver)}WithTenants`;
 
 /** Encodes a source. Handshakes, and URLs with a password or a query, are omitted because they may contain credentials. */
@@ -25,7 +25,7 @@ export function encodeSource(source: Source): string {
   const { placeholder: _placeholder, ...provider } = source.provider;
   const snapshot = {
     ...source,
-    v: source.findTenant === undefined ? VERSION : TENANTS_VERSION,
+    v: VERSION,
     provider: { ...provider, handshake: undefined, secretFields: undefined, requiresId: undefined },
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
@@ -49,7 +49,7 @@ export function decodeSource(json: string): Source | undefined {
       forwarded = [],
       ...source
     } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
-    if (v !== VERSION && v !== TENANTS_VERSION) return undefined;
+    if (!READABLE_VERSIONS.includes(v)) return undefined;
     const order = { resource: requireCode, sequence: requireCode };
     const ruleOf = (type: string) => ({
       handle: requireCode,

@@ -1,37 +1,38 @@
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+/** Keeps a clone from deploying the example in place of an application that its entry module does not export. */
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { UserError } from '../../lambda/core/user-error.ts';
 
 const ENTRY = 'lambda/webhooks.ts';
-const inHandlers = (name: string): string => `lambda/handlers/${name}.ts`;
+const PARTS = ['sources', 'consumer', 'tables'];
 
-/** Whether this clone has the deprecated layout: `sources.ts`, `consumer.ts` and `tables.ts` in `lambda/handlers/`. */
-export const hasHandlersLayout = (): boolean =>
-  ['sources', 'consumer', 'tables'].map(inHandlers).every((file) => existsSync(file));
+const inClone = (path: string): string => resolve(import.meta.dirname, '../..', path);
+const fileOf = (part: string): string => inClone(`lambda/handlers/${part}.ts`);
 
 /**
- * Returns the entry module of this repository's app. For the deprecated forms it generates one.
+ * Does nothing for an entry module other than the clone's.
  *
- * @param sources A module whose `sources` replace the app's: the deprecated `ONCEHOOK_SOURCES`.
+ * @param inputs The absolute paths of the files that the entry module imports.
+ * @throws UserError if the application is in `ONCEHOOK_SOURCES`, or in files of `lambda/handlers/` that are not imported.
  */
-export function appEntry(sources: string | undefined): string {
-  if (hasHandlersLayout()) {
-    return generate({
-      '{ sources }': sources ?? inHandlers('sources'),
-      '{ consumer }': inHandlers('consumer'),
-      '{ tables }': inHandlers('tables'),
-    });
+export function requireOwnApp(entry: string, inputs: readonly string[]): void {
+  if (resolve(entry) !== inClone(ENTRY)) return;
+  if (process.env['ONCEHOOK_SOURCES'] !== undefined) {
+    throw new UserError(
+      `ONCEHOOK_SOURCES is not supported. Export that module's sources from ${ENTRY}, and unset ONCEHOOK_SOURCES.`,
+    );
   }
-  return sources === undefined ? ENTRY : generate({ '*': ENTRY, '{ sources }': sources });
+  const parts = PARTS.filter((part) => existsSync(fileOf(part)));
+  const hasLayout = parts.includes('sources') && parts.includes('consumer');
+  if (!hasLayout || parts.every((part) => inputs.includes(fileOf(part)))) return;
+  throw new UserError(
+    [
+      `${ENTRY} does not import your application in lambda/handlers/, so a deployment would remove its sources and tables. Make these lines the whole of ${ENTRY}, and synthesize again:`,
+      ...parts.map((part) => `  export * from './handlers/${part}.ts';`),
+    ].join('\n'),
+  );
 }
 
-function generate(exports: Readonly<Record<string, string>>): string {
-  const text = Object.entries(exports)
-    .map(([names, file]) => `export ${names} from ${JSON.stringify(resolve(file))};\n`)
-    .join('');
-  const entry = `dist/entry-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.ts`;
-  mkdirSync('dist', { recursive: true });
-  // Write the file only once, because the local emulator watches it and would synthesize again after every write.
-  if (!existsSync(entry)) writeFileSync(entry, text);
-  return entry;
-}
+// An owner's `bin/app.ts` may import these two. Without them, it would fail before it reaches the check above.
+export const appEntry = (_sources?: string): string => ENTRY;
+export const hasHandlersLayout = (): boolean => false;

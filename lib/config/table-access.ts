@@ -1,6 +1,5 @@
 import type { ITable } from 'aws-cdk-lib/aws-dynamodb';
-import type { TableAction } from '../../lambda/authoring/define-tables.ts';
-import type { OncehookProps } from '../props.ts';
+import type { OncehookProps, TableAction } from '../props.ts';
 
 /** The four operations of a transaction, and reads by key. */
 export const DEFAULT_ACTIONS: readonly TableAction[] = [

@@ -25,10 +25,10 @@ const INSTANCES = 4;
  * between 0.4 and 0.6. The fault runs need the whole range, so they call `startLocalAws` instead.
  */
 export function startTestAws({ entry, plugins, pool, stack, ...options }: TestAwsOptions = {}): Promise<LocalAws> {
-  const { directory = TEST_APP, receiver, sourcesFile } = options;
+  const { directory = TEST_APP, receiver } = options;
   const defaultStack: NonNullable<typeof stack> = (run) =>
     entry === undefined
-      ? createAppStack({ ...run, directory, receiver, sourcesFile })
+      ? createAppStack({ ...run, directory, receiver })
       : createVariantStack({ ...run, entry, plugins });
   return startLocalAws({
     stateFile: false,

@@ -29,10 +29,6 @@ async function run(command: string) {
   return { code: await operator.run(...command.split(' ')), ...operator };
 }
 
-it('only a source with tenants has a snapshot version that release 0.4 does not read', () => {
-  expect(snapshots.map((snapshot) => JSON.parse(snapshot).v)).toEqual([1, 2]);
-});
-
 describe('doctor', () => {
   const about = (source: string, lines: readonly string[]) => lines.filter((line) => line.includes(` of ${source}`));
 

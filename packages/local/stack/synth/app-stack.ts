@@ -1,6 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
-import { UserError } from '../../../../lambda/core/user-error.ts';
 import { RELEASE_VARIABLE } from '../../../../lambda/environment.ts';
 import type { Guardian } from '../../base/guardian.ts';
 import { extractReceiver } from '../template/extract-receiver.ts';
@@ -15,8 +13,6 @@ export interface AppStackOptions {
   readonly directory: string;
   /** Path of the receiver's construct. @default the only one */
   readonly receiver: string | undefined;
-  /** Passed to the app as `ONCEHOOK_SOURCES`. */
-  readonly sourcesFile?: string | undefined;
   /** A temporary folder for this run. */
   readonly workDirectory: string;
   readonly context: Readonly<Record<string, string>>;
@@ -30,7 +26,6 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
   async function build(): Promise<BuiltStack> {
     const stacks = await synthesize({ ...app, outDir: join(workDirectory, 'cdk.out') }, guardian);
     latest = extractReceiver(stacks, findReceiver(stacks, receiver));
-    if (app.sourcesFile !== undefined) requireBundled(app.sourcesFile, latest);
     return latest;
   }
 
@@ -79,11 +74,6 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
       };
     },
   };
-}
-
-function requireBundled(file: string, { receiver }: BuiltStack): void {
-  if (existsSync(file) && receiver.inputs.includes(realpathSync(file))) return;
-  throw new UserError(`This CDK app does not support --sources. Set the construct's entry prop to ${file} instead.`);
 }
 
 const sourceFiles = (built: BuiltStack | undefined): readonly string[] =>

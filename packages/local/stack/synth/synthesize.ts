@@ -9,8 +9,6 @@ export interface SynthesisOptions {
   readonly directory: string;
   /** The output folder for the cloud assembly. */
   readonly outDir: string;
-  /** Passed to the app as `ONCEHOOK_SOURCES`. */
-  readonly sourcesFile?: string | undefined;
   /** CDK context values that override `cdk.json`, like `-c key=value`. */
   readonly context: Readonly<Record<string, string>>;
 }
@@ -33,7 +31,6 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
       // Node 22 has one from 22.8.
       NODE_COMPILE_CACHE: module.getCompileCacheDir?.(),
       ...process.env,
-      ...(options.sourcesFile !== undefined && { ONCEHOOK_SOURCES: options.sourcesFile }),
       CDK_DEFAULT_ACCOUNT: LOCAL_ACCOUNT_ID,
       CDK_DEFAULT_REGION: LOCAL_REGION,
       // Skip the CDK's schema validation, which takes twice as long as the rest of synthesis. `npx cdk` still runs it.

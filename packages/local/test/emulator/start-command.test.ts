@@ -9,17 +9,10 @@ function parse(...args: readonly string[]) {
   return { ...toOptions(flags.opts(), ({ text }) => warnings.push(text)), warnings };
 }
 
-const deprecated = { dynamodbEndpoint: 'old', warnings: [expect.stringContaining('deprecated')] };
+it('ONCEHOOK_DYNAMODB selects an external DynamoDB, and --dynamodb overrides it', () => {
+  vi.stubEnv('ONCEHOOK_DYNAMODB', 'variable');
 
-it('--dynamodb-endpoint works with a warning', () => {
-  expect(parse('--dynamodb-endpoint', 'old')).toMatchObject(deprecated);
-});
-
-it('ONCEHOOK_DYNAMODB_ENDPOINT works with a warning, and --dynamodb overrides it', () => {
-  vi.stubEnv('ONCEHOOK_DYNAMODB_ENDPOINT', 'old');
-
-  expect(parse()).toMatchObject(deprecated);
-  expect(parse('--dynamodb', 'new').dynamodbEndpoint).toBe('new');
+  expect([parse().dynamodbEndpoint, parse('--dynamodb', 'flag').dynamodbEndpoint]).toEqual(['variable', 'flag']);
 });
 
 it('the start command watches the default secrets file, even if it does not exist yet', () => {

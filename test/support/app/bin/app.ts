@@ -4,7 +4,6 @@
  */
 import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { App, type CfnResource, Stack } from 'aws-cdk-lib/core';
-import { deprecatedProps } from '../../../../lib/config/deprecated-props.ts';
 import { readContext } from '../../../../lib/config/settings.ts';
 import { Oncehook } from '../../../../lib/oncehook.ts';
 import { FEATURE_FLAGS } from '../../stack/feature-flags.ts';
@@ -17,8 +16,7 @@ const accounts = new TableV2(stack, 'Accounts', { partitionKey: { name: 'account
 (accounts.node.defaultChild as CfnResource).overrideLogicalId('StorageTablesaccounts8A29DA60');
 
 new Oncehook(stack, 'Default', {
-  entry: 'lambda/webhooks.ts',
+  entry: app.node.tryGetContext('test:entry') ?? 'lambda/webhooks.ts',
   tables: { accounts },
-  ...deprecatedProps(accounts),
   ...settings,
 });

@@ -1,0 +1,123 @@
+/** An app whose tables `defineTables` declared must not synthesize without them. Nothing here checks types. */
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it, vi } from 'vitest';
+import { stackOf } from '../support/releases/surface.ts';
+import { aFolder } from '../support/stack/a-folder.ts';
+
+const root = resolve(import.meta.dirname, '../..');
+
+const entryWith = (name: string) => `import { defineSources, stripe } from 'oncehook';
+export const sources = defineSources({ ${name}: { provider: stripe(), on: { '*': async () => {} } } });`;
+
+const TABLES = `import { defineTables } from 'oncehook';
+export const tables = defineTables({ accounts: { partitionKey: 'accountId', actions: ['UpdateItem'] } });`;
+
+const appWith = ({ code = '', props = '' }) => `import { App, Stack } from 'aws-cdk-lib/core';
+import { Oncehook } from '../lib/oncehook.ts';
+const stack = new Stack(new App(), 'Oncehook-prod');
+${code}
+new Oncehook(stack, 'Default', { entry: 'lambda/webhooks.ts', ${props} });`;
+
+const HANDLERS_LAYOUT = {
+  'lambda/handlers/sources.ts': entryWith('own'),
+  'lambda/handlers/consumer.ts': 'export const consumer = undefined;',
+  'lambda/handlers/tables.ts': TABLES,
+};
+
+/** Copies the library, without the application, and adds these files. */
+function aClone(files: Readonly<Record<string, string>>) {
+  const folder = aFolder();
+  const filter = (path: string) => !/\/lambda\/(handlers|webhooks\.ts)$/.test(path);
+  for (const path of ['lib', 'lambda', 'dist/runtime', 'package.json'])
+    cpSync(join(root, path), join(folder, path), { recursive: true, filter });
+  for (const path of ['bin', 'lambda/handlers']) mkdirSync(join(folder, path));
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
+  const write = (path: string, text: string) => writeFileSync(join(folder, path), text);
+  for (const [path, text] of Object.entries({ 'cdk.json': '{}', 'bin/app.ts': appWith({}), ...files }))
+    write(path, text);
+  const synthesize = () => stackOf(folder, 'bin/app.ts');
+  function refusal(): string {
+    try {
+      return `Synthesized: ${synthesize()}`;
+    } catch (error) {
+      return String(error).replaceAll(/^oncehook: /gm, '');
+    }
+  }
+  return { write, synthesize, refusal };
+}
+
+/** The lines of code in a message, which are indented. */
+const codeIn = (message: string, start: RegExp): string =>
+  message
+    .split('\n')
+    .filter((line) => line.startsWith('  ') && start.test(line.trim()))
+    .join('\n');
+
+/** The stateful resources, without their deletion policies, which the app's settings choose. */
+const statefulIn = (lines: readonly string[]) =>
+  lines.filter((line) => line.startsWith('AWS::')).map((line) => line.replace(/ (Delete|Retain\w*) /, ' '));
+
+it('keeps every stateful logical ID of a clone with the layout of lambda/handlers/ that follows the messages', () => {
+  const deployed = readFileSync(join(root, 'test/compat/fixtures/stacks/define-tables-prod.txt'), 'utf8');
+  const clone = aClone({ ...HANDLERS_LAYOUT, 'lambda/webhooks.ts': entryWith('example') });
+
+  clone.write('lambda/webhooks.ts', codeIn(clone.refusal(), /^export \*/));
+  const step = clone.refusal();
+  const marker = /logical ID that contains "(.+?)"/.exec(step)?.[1]?.replace('<key>', 'accounts');
+  const values: Readonly<Record<string, string>> = {
+    '<key>': 'accounts',
+    '<partition key>': 'accountId',
+    '<logical ID>': `'${deployed.split(/\s/).find((word) => word.includes(marker ?? '?'))}'`,
+  };
+  const filled = (start: RegExp) => codeIn(step, start).replaceAll(/<[\w ]+>/g, (name) => values[name] ?? name);
+  clone.write('bin/app.ts', appWith({ code: filled(/^(import|const|\()/), props: filled(/^tables:/) }));
+  clone.write('lambda/handlers/tables.ts', filled(/^export \{/));
+  const stack = clone.synthesize();
+
+  const recorded = statefulIn(deployed.split('\n'));
+  expect(recorded).toContainEqual(expect.stringContaining('StorageTablesaccounts8A29DA60'));
+  expect(statefulIn(stack)).toEqual(expect.arrayContaining(recorded));
+  expect(stack).toEqual(expect.arrayContaining(['route ANY /webhooks/own', 'output TableNameAccounts']));
+});
+
+it.each([
+  ['has no lambda/webhooks.ts', {}],
+  [
+    'keeps a bin/app.ts with deprecatedProps',
+    {
+      'lambda/webhooks.ts': entryWith('example'),
+      'bin/app.ts': appWith({
+        code: "import { deprecatedProps } from '../lib/config/deprecated-props.ts';",
+        props: '...deprecatedProps()',
+      }),
+    },
+  ],
+  [
+    'keeps a bin/app.ts with appEntry',
+    {
+      'lambda/webhooks.ts': entryWith('example'),
+      'bin/app.ts': appWith({
+        code: "import { appEntry, hasHandlersLayout } from '../lib/config/app-entry.ts';",
+        props: 'entry: appEntry(), tables: hasHandlersLayout() ? {} : {}',
+      }),
+    },
+  ],
+])('refuses that layout in a clone that %s', (_title, files) => {
+  expect(aClone({ ...HANDLERS_LAYOUT, ...files }).refusal()).toContain("export * from './handlers/tables.ts';");
+});
+
+it('refuses an entry module that calls defineTables, and names its tables', () => {
+  const clone = aClone({ 'lambda/webhooks.ts': `${entryWith('own')}\n${TABLES}` });
+
+  expect(clone.refusal()).toMatch(/defineTables.*\(accounts\).*overrideLogicalId/s);
+});
+
+it("refuses ONCEHOOK_SOURCES instead of deploying the example's sources", () => {
+  vi.stubEnv('ONCEHOOK_SOURCES', 'own.ts');
+  try {
+    expect(aClone({ 'lambda/webhooks.ts': entryWith('example') }).refusal()).toContain('unset ONCEHOOK_SOURCES');
+  } finally {
+    vi.unstubAllEnvs();
+  }
+});
