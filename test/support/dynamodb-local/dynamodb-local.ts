@@ -21,7 +21,7 @@ export interface DynamoDbLocalOptions extends DynamoDbAccess {
 const emulator = join(import.meta.dirname, 'node_modules/amplify-dynamodb-simulator/emulator');
 const JAR = join(emulator, 'DynamoDBLocal.jar');
 
-/** Whether `npm run test:dynamodb-local` has installed DynamoDB Local. */
+/** Whether `npm run test:suite dynamodb-local` has installed DynamoDB Local. */
 export const isInstalled = (): boolean => existsSync(JAR);
 
 const START_TIMEOUT_MS = 60_000;

@@ -1,4 +1,4 @@
-/** The library versions that the repository does not install itself. `npm run test:postgres` installs them. */
+/** The library versions that the repository does not install itself. `npm run test:suite postgres` installs them. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Pool, PoolConfig } from 'pg';
