@@ -19,30 +19,30 @@ export interface DropRequest {
   readonly metrics: (() => Promise<Metrics>) | undefined;
 }
 
+/** The secret's place among those of its source. */
+export type DroppedSecret = 'current' | 'previous' | 'only';
+
 /**
- * Asks before dropping a previous secret that the provider still signs with. Without a terminal it only warns, so that
- * scripts keep working.
+ * Asks before dropping a secret that the provider still signs with, or whose use cannot be checked.
  *
- * @throws UserError if the operator declines.
+ * @throws UserError if the operator declines, or there is neither a terminal nor `--yes`.
  */
-export async function confirmDrop({ source, yes, terminal, now, metrics }: DropRequest): Promise<void> {
-  if (metrics === undefined) return;
-  let uses: number;
-  try {
-    const period = { from: plus(now, -seconds(RECENT_MINUTES * 60)), to: plus(now, seconds(60)), stepSeconds: 60 };
-    const [points = []] = await (await metrics()).read(
-      [{ name: METRICS.previousSecret, statistic: 'Sum' }],
-      withoutTenant(source),
-      period,
-    );
-    uses = points.reduce((sum, each) => sum + each, 0);
-  } catch (error) {
-    terminal.note(`note: The previous secret's recent use was not checked: ${oneLine(error)}`);
-    return;
-  }
-  if (uses === 0) return;
-  terminal.note(
-    `warning: The previous secret of ${source} signed ${plural(uses, 'event')} in the last ${RECENT_MINUTES} minutes. Without it, such deliveries get 401.`,
+export async function confirmDrop(request: DropRequest, which: DroppedSecret): Promise<void> {
+  const warning = await describeUse(request, which).catch(
+    (error: unknown) => `The ${which} secret's recent use could not be checked: ${oneLine(error)}`,
   );
-  await confirm(terminal, 'Drop it?', yes === true || !terminal.isInteractive);
+  if (warning === undefined) return;
+  request.terminal.note(`warning: ${warning}`);
+  await confirm(request.terminal, 'Drop it?', request.yes === true);
+}
+
+async function describeUse({ source, now, metrics }: DropRequest, which: DroppedSecret): Promise<string | undefined> {
+  if (metrics === undefined) return undefined;
+  const period = { from: plus(now, -seconds(RECENT_MINUTES * 60)), to: plus(now, seconds(60)), stepSeconds: 60 };
+  const queries = [METRICS.received, METRICS.previousSecret].map((name) => ({ name, statistic: 'Sum' }) as const);
+  const series = await (await metrics()).read(queries, withoutTenant(source), period);
+  const [all = 0, previous = 0] = series.map((points) => points.reduce((sum, each) => sum + each, 0));
+  const uses = { only: all, current: all - previous, previous }[which];
+  if (uses <= 0) return undefined;
+  return `The ${which} secret of ${source} signed ${plural(uses, 'event')} in the last ${RECENT_MINUTES} minutes. Without it, such deliveries are rejected.`;
 }

@@ -41,7 +41,7 @@ export const commands = (n: number): readonly Command[] => [
   { args: ['pause', '--reason', 'a test', '--no-wait'] },
   { args: ['resume'] },
   { args: ['secret', 'add', 'counted'], stdin: aSecret(n) },
-  { args: ['secret', 'drop', 'counted', '--index', '1'] },
+  { args: ['secret', 'drop', 'counted', '--index', '1', '--yes'] },
 ];
 
 /** Creates the events and messages that the commands of round `n` operate on. */

@@ -44,7 +44,8 @@ describe('oncehook secret, as a process', () => {
     const added = await secret(['add', 'stripe'], SECOND);
     const both = stored();
     const seen = await secret(['show', 'stripe']);
-    const dropped = await secret(['drop', 'stripe']);
+    // This test serves no metrics, so the secret's use cannot be checked.
+    const dropped = await secret(['drop', 'stripe', '--yes']);
 
     expect([added.code, seen.code, dropped.code]).toEqual([0, 0, 0]);
     expect(both).toEqual({ stripe: [SECOND, FIRST] });

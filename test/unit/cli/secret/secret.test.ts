@@ -24,14 +24,17 @@ const STATE = decodeLocalState(
 
 /** A stub deployment with only what the secret commands use. */
 const deploymentWith =
-  (store: ReturnType<typeof aSecretStore>, uses: readonly number[] = []) =>
+  (store: ReturnType<typeof aSecretStore>, metrics: Readonly<Record<string, readonly number[]>> | Error = {}) =>
   async () =>
     ({
       sourceNames: ['stripe', 'github', 'bazaar'],
       sources: async () => undefined,
       secrets: async () => store,
       apiKeys: async () => store,
-      metrics: async () => ({ read: async () => [uses] }),
+      metrics: async () => ({
+        read: async (queries: readonly { name: string }[]) =>
+          metrics instanceof Error ? Promise.reject(metrics) : queries.map(({ name }) => metrics[name] ?? []),
+      }),
     }) as unknown as Deployment;
 
 /** Runs `oncehook secret …` against the given store. */
@@ -47,16 +50,43 @@ describe('dropping a secret that signed events recently', () => {
     ['keeps it if the operator declines', 'n', [], 1, [GITHUB_NEW, GITHUB_OLD]],
     ['drops it if the operator confirms', 'y', [], 0, [GITHUB_NEW]],
     ['drops it with --yes', 'n', ['--yes'], 0, [GITHUB_NEW]],
-    ['drops it without a terminal', undefined, [], 0, [GITHUB_NEW]],
+    ['keeps it without a terminal', undefined, [], 1, [GITHUB_NEW, GITHUB_OLD]],
+    ['drops it with --yes and without a terminal', undefined, ['--yes'], 0, [GITHUB_NEW]],
   ])('warns, and %s', async (_title, typed, flags, code, left) => {
     const store = aSecretStore(BOTH);
-    const openDeployment = deploymentWith(store, [2, 1]);
+    const openDeployment = deploymentWith(store, { Received: [5], PreviousSecret: [2, 1] });
     const operator = anOperator({ ...(typed && { typed }), readLocalState: () => STATE, openDeployment });
 
     expect(await operator.run('secret', 'drop', 'github', ...flags)).toBe(code);
 
     expect(JSON.parse(store.value ?? '').github).toEqual(left);
     expect(operator.noted.join('\n')).toContain('signed 3 events in the last 15 minutes');
+  });
+
+  const ONLY = JSON.stringify({ github: [GITHUB_NEW] });
+
+  it.each([
+    ['the current secret', BOTH, '1', { Received: [5], PreviousSecret: [3] }, 'signed 2 events'],
+    ['the previous secret', BOTH, '2', { Received: [5], PreviousSecret: [3] }, 'signed 3 events'],
+    ['the only secret', ONLY, '1', { Received: [3], PreviousSecret: [3] }, 'signed 3 events'],
+    ['a secret whose use is unknown', BOTH, '2', new Error('Rate exceeded'), 'Rate exceeded'],
+  ])('needs --yes for %s, when --index names it', async (_which, stored, index, metrics, warning) => {
+    const store = aSecretStore(stored);
+    const operator = anOperator({ readLocalState: () => STATE, openDeployment: deploymentWith(store, metrics) });
+
+    expect([await operator.run('secret', 'drop', 'github', '--index', index), store.writes]).toEqual([1, 0]);
+    expect(operator.noted.join('\n')).toMatch(new RegExp(`${warning}.*Add --yes`, 's'));
+    expect([await operator.run('secret', 'drop', 'github', '--index', index, '--yes'), store.writes]).toEqual([0, 1]);
+  });
+
+  it.each([
+    ['1', { Received: [3], PreviousSecret: [3] }],
+    ['2', { Received: [3] }],
+  ])('does not ask about secret %s if only the other one is in use', async (index, metrics) => {
+    const openDeployment = deploymentWith(aSecretStore(BOTH), metrics);
+    const operator = anOperator({ readLocalState: () => STATE, openDeployment });
+
+    expect(await operator.run('secret', 'drop', 'github', '--index', index)).toBe(0);
   });
 });
 
