@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { CloudFormation } from '@aws-sdk/client-cloudformation';
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { SecretsManager } from '@aws-sdk/client-secrets-manager';
+import { requireCdkTarget } from './cli/aws-target.ts';
 
 /** Without a name, this opens the running emulator. */
 export async function openStack(name: string | undefined) {
@@ -10,7 +11,9 @@ export async function openStack(name: string | undefined) {
   const StackName: string = name ?? local.stackName;
   const aws = (service: string) =>
     local ? { endpoint: local.endpoints[service], region: local.region, credentials: local.credentials } : {};
-  const { Stacks } = await new CloudFormation(aws('cloudformation'))
+  const cloudFormation = new CloudFormation(aws('cloudformation'));
+  if (local === undefined) await requireCdkTarget(cloudFormation.config.region);
+  const { Stacks } = await cloudFormation
     .describeStacks({ StackName })
     .catch(cannotRead(local ? 'the emulator' : `the stack ${StackName}`));
 

@@ -94,6 +94,12 @@ describe('the AWS profile and Region', () => {
     ['', { AWS_PROFILE: 'bare' }, 'BARE eu-central-1'],
     ['', { AWS_PROFILE: 'bare', AWS_DEFAULT_REGION: 'us-west-2' }, 'BARE us-west-2'],
     ['', { AWS_DEFAULT_PROFILE: 'keys', AWS_REGION: 'us-west-2', ...ENV_KEYS }, 'ENV us-west-2'],
+    ['', { AWS_PROFILE: 'keys', AWS_DEFAULT_REGION: 'us-west-2' }, 'KEYS us-west-2'],
+    ['', { AWS_PROFILE: 'keys', ...ENV_KEYS }, 'ENV eu-west-1'],
+    ['', { CDK_PROFILE: 'bare', ...ENV_KEYS }, 'BARE eu-central-1'],
+    ['', { CDK_PROFILE: 'keys', AWS_PROFILE: 'bare' }, 'KEYS eu-west-1'],
+    ['', { AWS_DEFAULT_PROFILE: 'keys' }, 'KEYS eu-west-1'],
+    ['', { CDK_REGION: 'us-east-2', AWS_REGION: 'us-west-2' }, 'DEFAULT us-east-2'],
   ])('are the ones that the CDK would choose for the flags "%s" and the environment %j', async (flags, env, signed) => {
     setEnv(env);
     expect(await run(flags)).toMatchObject({
@@ -103,35 +109,7 @@ describe('the AWS profile and Region', () => {
     });
   });
 
-  it.each([
-    [{ AWS_PROFILE: 'keys', AWS_DEFAULT_REGION: 'us-west-2' }, 'KEYS eu-west-1', 'Region us-west-2'],
-    [{ AWS_PROFILE: 'keys', ...ENV_KEYS }, 'KEYS eu-west-1', 'AWS_ACCESS_KEY_ID'],
-    [{ CDK_PROFILE: 'bare', ...ENV_KEYS }, 'ENV eu-central-1', 'profile bare'],
-    [{ CDK_PROFILE: 'keys' }, 'DEFAULT eu-central-1', 'profile keys'],
-    [{ AWS_DEFAULT_PROFILE: 'keys' }, 'DEFAULT eu-central-1', 'profile keys'],
-    [{ CDK_PROFILE: 'absent' }, 'DEFAULT eu-central-1', 'profile absent'],
-  ])(
-    'stay as earlier releases chose them for the environment %j, with a warning that the CDK would differ',
-    async (env, signed, other) => {
-      setEnv(env);
-      expect(await run()).toMatchObject({
-        signed: [signed],
-        notes: expect.stringContaining(`warning: The CDK would use ${other}`),
-      });
-    },
-  );
-
-  it.each(['CDK_PROFILE', 'AWS_DEFAULT_PROFILE'])(
-    'are taken from the profile in %s if the default profile has no credentials',
-    async (name) => {
-      writeFileSync(join(home, '.aws/config'), CONFIG.replace(keys('DEFAULT'), ''));
-      setEnv({ [name]: 'keys' });
-      expect((await run()).signed).toEqual(['KEYS eu-west-1']);
-    },
-  );
-
   it.each(['cdk.json', '.cdk.json'])('are read from %s, and printed with the account ID', async (file) => {
-    writeFileSync(join(home, '.aws/config'), CONFIG.replace(keys('DEFAULT'), ''));
     writeFileSync(join(home, file), '{"profile":"keys"}');
     expect((await run()).notes).toContain('Using stack Shop (account 111122223333, eu-west-1, profile keys)');
   });
@@ -147,6 +125,7 @@ describe('the AWS profile and Region', () => {
     ['--profile kyes', {}, 'AWS profile "kyes" was not found'],
     ['', { AWS_PROFILE: 'kyes' }, 'AWS profile "kyes" was not found'],
     ['', { AWS_PROFILE: 'kyes', AWS_REGION: 'us-west-2' }, 'AWS profile "kyes" was not found'],
+    ['', { CDK_PROFILE: 'kyes' }, 'AWS profile "kyes" was not found'],
     ['--profile empty', ENV_KEYS, 'credentials are missing'],
     ['--profile mfa', {}, 'needs an MFA code'],
     ['--proxy nonsense', {}, 'http:// or https://'],
