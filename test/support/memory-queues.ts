@@ -9,6 +9,7 @@ import {
   receivable,
   receive,
   remove,
+  type SqsState,
   type SqsWorld,
   setTime,
 } from './memory-sqs/queues.ts';
@@ -20,6 +21,9 @@ import { trackRequest } from './pending-requests.ts';
 export interface SqsRecord {
   readonly messageId: string;
 }
+
+/** Every queue's messages, with their IDs, times and receive counts. */
+export type SavedQueues = Pick<SqsState, 'queues' | 'named'>;
 
 /** The in-memory SQS on the test's clock, with a client whose requests the test can intercept. */
 export interface MemoryQueues {
@@ -38,6 +42,9 @@ export interface MemoryQueues {
   /** Adds a message and returns its ID. In a FIFO queue, it has a group of its own unless `groupId` is given. */
   put(url: string, body: string, attributes?: Message['attributes'], groupId?: string): string;
   delete(url: string, messageId: string): void;
+  save(): SavedQueues;
+  /** Replaces all messages. */
+  restore(saved: SavedQueues): void;
   /** Called before each request with the queue's URL. If it throws, the request fails with that error. */
   before: (url: string, command: string) => void;
   /** Selects the batch entries that the queue rejects. */
@@ -82,6 +89,10 @@ export function createMemoryQueues(clock: Pick<Clock, 'now'>): MemoryQueues {
     receive: (url, hideMs) => receive(current(), url, 1, hideMs).map(toRecord(url))[0],
     receiveBatch: (url, hideMs, policy) => receive(current(), url, 10, hideMs, policy).map(toRecord(url)),
     delete: (url, messageId) => remove(world, url, [messageId]),
+    save: () => ({ queues: world.state.queues, named: world.state.named }),
+    restore(saved) {
+      world.state = { ...world.state, ...saved };
+    },
     before: () => {},
     refuses: () => false,
   };

@@ -7,17 +7,15 @@ import * as api from '../../../lambda/oncehook.ts';
 import { aConsumer, addAmount } from '../../support/flows/a-consumer.ts';
 import { createTestSystem, HISTORY_QUEUE } from '../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
-import { groupsOf } from '../../support/releases/distinct.ts';
-import { readRecording } from '../../support/releases/releases.ts';
-import { decodeDump } from '../stored/scenario.ts';
-import { allowRewording } from '../wording/allow-rewording.ts';
+import { decodeDump, readFixture, shapesOf } from '../../support/releases/fixtures.ts';
+import { allowRewording } from '../allow-rewording.ts';
 import { createApplication, REPAIRS, workUntil } from './scenario.ts';
 
 const HOP_MS = 300_000;
 const HOUR_MS = 3_600_000;
 
-describe.each(groupsOf('backlog.json'))('the backlog left by $releases', ({ release }) => {
-  const dump = decodeDump(readRecording(release, 'backlog.json'));
+describe.each(shapesOf('backlog'))('a backlog in the shape %s', (shape) => {
+  const dump = decodeDump(readFixture(`backlog/${shape}.json`));
   const messages: readonly { url: string; body: string; groupId?: string; sentAt: never; visibleAt: number }[] =
     dump.messages;
   const messageOf = <Message extends { body: string }>(list: readonly Message[], eventId: string) =>

@@ -1,20 +1,19 @@
 /**
  * Records a release's unfinished work by running its own code: waiting messages, rate limits, repairs and dead letters,
- * with their rows and history. Releases before 0.4.0 lack these features.
+ * with their rows and history.
  *
- *     node test/compat/backlog/record.ts RELEASE CHECKOUT
+ *     node test/compat/backlog/record.ts SHAPE CHECKOUT
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type * as History from '../../support/history/test-system.ts';
-import { storeOnce } from '../../support/releases/store-once.ts';
+import { encodeDump, FIXTURES } from '../../support/releases/fixtures.ts';
 import { replaceVitest } from '../replace-vitest.ts';
-import { encodeDump } from '../stored/scenario.ts';
 import { createApplication, workUntil } from './scenario.ts';
 
-const [release, checkout] = process.argv.slice(2);
-assert(release !== undefined && checkout !== undefined, 'Usage: record.ts RELEASE CHECKOUT');
+const [shape, checkout] = process.argv.slice(2);
+assert(shape !== undefined && checkout !== undefined, 'Usage: record.ts SHAPE CHECKOUT');
 
 replaceVitest();
 const load = (path: string) => import(resolve(checkout, path));
@@ -101,5 +100,4 @@ const dump = {
   snapshot: encodeSource(sources.get('ledger')),
   consumerRows: await consumer.rows(),
 };
-writeFileSync(resolve(import.meta.dirname, '../fixtures', release, 'backlog.json'), encodeDump(dump));
-storeOnce(release);
+writeFileSync(resolve(FIXTURES, `backlog/${shape}.json`), encodeDump(dump));

@@ -1,24 +1,21 @@
-/** Runs the current code on the inbox rows and queued messages that `record.ts` recorded from each release. */
+/** Runs the current code on the inbox rows and queued messages that `record.ts` recorded in each shape. */
 import { assert, describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import * as api from '../../../lambda/oncehook.ts';
 import { factories } from '../../support/providers/factories.ts';
 import { createReceiver, EVENTS } from '../../support/receiver.ts';
-import { deliveriesOf, releasesWith } from '../../support/releases/releases.ts';
 import { CASES } from './cases.ts';
-import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
+import { definitionOf, presetOf, REDELIVERY_MS, readDeliveries, type StoredState } from './recording.ts';
 
-const recordings = releasesWith('deliveries.jsonl').flatMap((release) =>
-  deliveriesOf(release).map((line) => {
-    const recording: Recording = JSON.parse(line);
+const recordings = [...readDeliveries()].flatMap(([shape, deliveries]) =>
+  deliveries.map((recording) => {
     const { events = 1, collided = false } = CASES[recording.name] ?? {};
     return {
       ...recording,
-      line,
-      release,
+      shape,
       events,
-      hasEarlierIds: ['f4b8760', '7e2a0ef'].includes(release),
-      collided: collided && release === 'f4b8760',
+      hasEarlierIds: ['rules-1', 'rules-2'].includes(shape),
+      collided: collided && shape === 'rules-1',
       provider: presetOf(api, recording),
     };
   }),
@@ -30,9 +27,9 @@ type Subject = (typeof recordings)[number];
  * event.
  */
 const NEVER_DUPLICATES = ['dropbox', 'microsoftGraph without an ID', 'plaid'];
-/** A case in which the first two releases dropped one entry of the delivery. A redelivery now recovers that entry. */
+/** A case in which rules 1 and 2 dropped one entry of the delivery. A redelivery now recovers that entry. */
 const PARTLY_DROPPED = 'meta change behind a dropped message';
-/** A case in which the first two releases treated all entries of the delivery as one event. */
+/** A case in which rules 1 and 2 treated all entries of the delivery as one event. */
 const UNSPLIT = 'twilio stream of two';
 
 async function upgrade(subject: Subject, { rows, messages }: StoredState, legacyIds = true) {
@@ -99,12 +96,7 @@ async function checkQueued(subject: Subject): Promise<void> {
   expect(before.handled).toEqual(after.handled);
 }
 
-/** Releases that stored the same bytes need only one run. Those with earlier IDs have their own expected results. */
-const distinct = [
-  ...new Map(recordings.map((one) => [`${one.hasEarlierIds && one.release} ${one.line}`, one])).values(),
-];
-
-describe.each(distinct)('$name from $release', (subject) => {
+describe.each(recordings)('$name in the shape $shape', (subject) => {
   if (subject.deduplicated) it('is not applied again', () => checkApplied(subject));
 
   it('is applied once if still queued, before or after a redelivery', () => checkQueued(subject));
@@ -129,7 +121,7 @@ describe.each(distinct)('$name from $release', (subject) => {
   });
 
   const outcome = CASES[subject.name]?.similar?.outcome;
-  if (outcome !== undefined && subject.release === 'f4b8760') {
+  if (outcome !== undefined && subject.shape === 'rules-1') {
     it(`gives the outcome ${outcome} to a different body that had the same earlier ID`, async () => {
       const { redeliver, receiver } = await upgrade(subject, subject.applied);
 
@@ -154,9 +146,9 @@ it.each([
   ['attemptNumber', { attemptNumber: 3 }, applied(0)],
   ['more than attemptNumber', { attemptNumber: 3, toObjectId: 8 }, ambiguous(1)],
 ])(
-  'does not reapply a HubSpot association event stored by f4b8760 when its retry differs in %s',
+  'does not reapply a HubSpot association event of rules 1 when its retry differs in %s',
   async (_what, changes, expected) => {
-    const subject = recordings.find(({ name, release }) => name === 'hubspot association' && release === 'f4b8760');
+    const subject = recordings.find(({ name, shape }) => name === 'hubspot association' && shape === 'rules-1');
     assert(subject !== undefined);
     const [entry] = JSON.parse(String(subject.request.body));
     const bodyHash = sha256Hex(JSON.stringify([{ ...entry, attemptNumber: 1 }]));
@@ -180,7 +172,7 @@ it.each([...earlierRules.values()])(
   'the compatibility checks fail if the earlier ID rule $version of $preset is removed',
   async ({ preset, version }) => {
     async function checkAll(): Promise<void> {
-      for (const subject of distinct.filter((one) => one.preset === preset)) {
+      for (const subject of recordings.filter((one) => one.preset === preset)) {
         const rest = subject.provider.earlierIdRules?.filter((rule) => rule.version !== version) ?? [];
         const mutant = {
           ...subject,
@@ -196,7 +188,7 @@ it.each([...earlierRules.values()])(
 );
 
 it.each(recordings.filter(({ name, hasEarlierIds }) => hasEarlierIds && name === 'adyen report'))(
-  'does not look up the row that $release wrote if legacyIds is false',
+  'does not look up a row of $shape if legacyIds is false',
   async (subject) => {
     const { redeliver, counts, receiver } = await upgrade(subject, subject.applied, false);
 
@@ -207,8 +199,8 @@ it.each(recordings.filter(({ name, hasEarlierIds }) => hasEarlierIds && name ===
   },
 );
 
-it.each(distinct.filter(({ name }) => name === UNSPLIT || name === 'twitch revocation'))(
-  'parks a $name event queued by $release if the only handler is for the type that the event used to have',
+it.each(recordings.filter(({ name }) => name === UNSPLIT || name === 'twitch revocation'))(
+  'parks a $name event queued in the shape $shape if the only handler is for the type that the event used to have',
   async (subject) => {
     const on = { [CASES[subject.name]?.type ?? '']: async () => {} };
     const receiver = await createReceiver(

@@ -1,25 +1,31 @@
 /**
  * Records what a release stores for each delivery in `cases.ts`, by running that release's own receiver and worker.
+ * It omits a delivery that another fixture has in the same bytes.
  *
- *     node test/compat/deliveries/record.ts RELEASE CHECKOUT
+ *     node test/compat/deliveries/record.ts SHAPE CHECKOUT
  *
  * CHECKOUT is a checkout of the release with its dependencies installed.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as current from '../../../lambda/oncehook.ts';
 import { sourceOf } from '../../support/providers/delivery.ts';
 import { senderOf } from '../../support/providers/sender-of.ts';
 import type * as Support from '../../support/receiver.ts';
-import { FIXTURES, storedDeliveries } from '../../support/releases/releases.ts';
-import { storeOnce } from '../../support/releases/store-once.ts';
+import { FIXTURES } from '../../support/releases/fixtures.ts';
 import { CASES, type Case } from './cases.ts';
 import { loaderOf } from './load-release.ts';
-import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
-import { readDeliveries } from './tags.ts';
+import {
+  definitionOf,
+  presetOf,
+  REDELIVERY_MS,
+  type Recording,
+  readDeliveries,
+  type StoredState,
+} from './recording.ts';
 
-const [release, checkout] = process.argv.slice(2);
-if (release === undefined || checkout === undefined) throw new Error('Usage: record.ts RELEASE CHECKOUT');
+const [shape, checkout] = process.argv.slice(2);
+if (shape === undefined || checkout === undefined) throw new Error('Usage: record.ts SHAPE CHECKOUT');
 
 const load = loaderOf(checkout);
 const api: typeof current = await load('lambda/oncehook.ts');
@@ -30,7 +36,7 @@ const stateOf = async ({ stage, queues }: Support.Receiver): Promise<StoredState
   messages: queues.messages(EVENTS).map(({ body }) => body),
 });
 
-const earlier = [...readDeliveries()].flatMap(([other, recordings]) => (other === release ? [] : recordings));
+const earlier = [...readDeliveries()].flatMap(([other, recordings]) => (other === shape ? [] : recordings));
 
 /**
  * Signs a case's request. Key pairs are generated for each run, so a case that needs one keeps the signed request and
@@ -102,11 +108,11 @@ async function record(name: string, one: Case): Promise<Recording> {
   };
 }
 
+const known = new Set(earlier.map((recording) => JSON.stringify(recording)));
 const lines: string[] = [];
 for (const [name, one] of Object.entries(CASES)) {
-  if (one.preset in api) lines.push(`${JSON.stringify(await record(name, one))}\n`);
+  if (one.preset in api) lines.push(JSON.stringify(await record(name, one)));
 }
-mkdirSync(join(FIXTURES, release), { recursive: true });
-writeFileSync(join(FIXTURES, release, 'deliveries.jsonl'), lines.join(''));
-storeOnce(release);
-console.log(`Of ${lines.length} deliveries, ${storedDeliveries(release).size} are new in ${release}.`);
+const added = lines.filter((line) => !known.has(line));
+if (added.length > 0) writeFileSync(join(FIXTURES, `event-ids/${shape}.jsonl`), `${added.join('\n')}\n`);
+console.log(`Of ${lines.length} deliveries, ${added.length} are new.`);

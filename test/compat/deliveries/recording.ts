@@ -1,6 +1,7 @@
 import type { DocumentResult } from '../../../lambda/core/document.ts';
 import type * as Oncehook from '../../../lambda/oncehook.ts';
 import type { Delivery } from '../../support/api-event.ts';
+import { linesOf, shapesOf } from '../../support/releases/fixtures.ts';
 
 /** How a source is declared, in a form that every release understands. */
 export interface SourceSpec {
@@ -18,7 +19,7 @@ export interface StoredState {
   readonly messages: readonly string[];
 }
 
-/** One line of `fixtures/RELEASE/deliveries.jsonl`. */
+/** One line of `fixtures/event-ids/SHAPE.jsonl`. */
 export interface Recording extends SourceSpec {
   readonly name: string;
   readonly secret: string;
@@ -37,6 +38,12 @@ export interface Recording extends SourceSpec {
   readonly failed: StoredState;
   readonly applied: StoredState;
 }
+
+/** The recorded deliveries of each shape. */
+export const readDeliveries = (): Map<string, Recording[]> =>
+  new Map(
+    shapesOf('event-ids').map((shape) => [shape, linesOf(`event-ids/${shape}.jsonl`).map((line) => JSON.parse(line))]),
+  );
 
 /** The time from the first delivery to its redelivery. It is within every preset's timestamp tolerance. */
 export const REDELIVERY_MS = 2000;

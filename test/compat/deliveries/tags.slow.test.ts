@@ -1,20 +1,18 @@
 /** An erasure or a search by tag must find an event whichever release received it. `record-tags.ts` has the recorder. */
-import { assert, describe, expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { tagsOf } from '../../../lambda/extensions/history/tags.ts';
 import * as api from '../../../lambda/oncehook.ts';
 import { createReceiver } from '../../support/receiver.ts';
-import { releasesWith } from '../../support/releases/releases.ts';
-import { readDeliveries, taggedDeliveriesOf, taggedEventsOf } from './tags.ts';
+import { readDeliveries } from './recording.ts';
+import { readTags, taggedEventsOf } from './tags.ts';
 
 const recordings = readDeliveries();
 
-describe.each(releasesWith('tags.jsonl'))('the event IDs and tags of %s', (release) => {
-  it.each(taggedDeliveriesOf(release))('are kept for $name from $from', async ({ from, name, events }) => {
-    const recording = recordings.get(from)?.find((one) => one.name === name);
-    assert(recording !== undefined && events.length > 0);
+it.each(readTags())('keeps the event IDs and tags of $name from $from', async ({ from, name, events }) => {
+  const recording = recordings.get(from)?.find((one) => one.name === name);
+  assert(recording !== undefined && events.length > 0);
 
-    const current = await taggedEventsOf({ api, createReceiver, tagsOf }, recording);
+  const current = await taggedEventsOf({ api, createReceiver, tagsOf }, recording);
 
-    expect(current).toEqual(events.map(({ id, tags }) => ({ id, tags: expect.arrayContaining([...tags]) })));
-  });
+  expect(current).toEqual(events.map(({ id, tags }) => ({ id, tags: expect.arrayContaining([...tags]) })));
 });

@@ -3,7 +3,7 @@ import type { tagsOf } from '../../../lambda/extensions/history/tags.ts';
 import type * as Oncehook from '../../../lambda/oncehook.ts';
 import { anEvent } from '../../support/events.ts';
 import type { createReceiver } from '../../support/receiver.ts';
-import { deliveriesOf, readRecording, releasesWith } from '../../support/releases/releases.ts';
+import { linesOf } from '../../support/releases/fixtures.ts';
 import { definitionOf, presetOf, type Recording } from './recording.ts';
 
 /** The code of a release. */
@@ -13,25 +13,15 @@ export interface Code {
   readonly tagsOf: typeof tagsOf;
 }
 
-/** One line of `fixtures/RELEASE/tags.jsonl`. */
+/** One line of `fixtures/tags.jsonl`. */
 export interface TaggedDelivery {
-  /** The release whose `deliveries.jsonl` has the request. */
+  /** The shape of `fixtures/event-ids/` that has the request. */
   readonly from: string;
   readonly name: string;
   readonly events: readonly { readonly id: string; readonly tags: readonly string[] }[];
 }
 
-export const taggedDeliveriesOf = (release: string): TaggedDelivery[] =>
-  readRecording(release, 'tags.jsonl')
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
-
-/** Every release's recorded deliveries, oldest release first. */
-export const readDeliveries = (): Map<string, Recording[]> =>
-  new Map(
-    releasesWith('deliveries.jsonl').map((release) => [release, deliveriesOf(release).map((line) => JSON.parse(line))]),
-  );
+export const readTags = (): TaggedDelivery[] => linesOf('tags.jsonl').map((line) => JSON.parse(line));
 
 /** Sends a recorded request to an empty receiver, and returns the events that its handler gets. */
 export async function taggedEventsOf(code: Code, recording: Recording): Promise<TaggedDelivery['events']> {

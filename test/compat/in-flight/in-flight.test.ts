@@ -6,10 +6,8 @@ import * as api from '../../../lambda/oncehook.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 import type { Receiver } from '../../support/receiver.ts';
-import { groupsOf } from '../../support/releases/distinct.ts';
-import { readRecording } from '../../support/releases/releases.ts';
-import { decodeDump } from '../stored/scenario.ts';
-import { allowRewording } from '../wording/allow-rewording.ts';
+import { decodeDump, readFixture, shapesOf } from '../../support/releases/fixtures.ts';
+import { allowRewording } from '../allow-rewording.ts';
 import { createReceipts, createRelay, createShops } from './scenario.ts';
 
 /** Restores the tables and the messages. Each message is visible at once, as it is when SQS delivers it early. */
@@ -25,8 +23,8 @@ async function restore<Rig extends Receiver>(h: Rig, dump: ReturnType<typeof dec
   return h;
 }
 
-describe.each(groupsOf('in-flight.json'))('the work that $releases left in flight', ({ release }) => {
-  const dump = decodeDump(readRecording(release, 'in-flight.json'));
+describe.each(shapesOf('in-flight'))('work in flight in the shape %s', (shape) => {
+  const dump = decodeDump(readFixture(`in-flight/${shape}.json`));
   const openShops = async () => restore(await createShops(aMailer), dump.shops);
 
   it('is listed as the release listed it', async () => {
@@ -89,10 +87,8 @@ describe.each(groupsOf('in-flight.json'))('the work that $releases left in fligh
   });
 });
 
-const corrections = groupsOf('corrected.json');
-
-describe.each(corrections)('the replaced message and the erased customer of $releases', ({ release }) => {
-  const dump = decodeDump(readRecording(release, 'corrected.json'));
+describe.each(shapesOf('corrections'))('a replaced message and an erased customer in the shape %s', (shape) => {
+  const dump = decodeDump(readFixture(`corrections/${shape}.json`));
   const open = async () => restore(await createReceipts(aMailer), dump);
 
   it('are listed as the release listed them', async () => {

@@ -1,20 +1,18 @@
 /**
  * Records a release's unfinished work by running its own code: tenants' events, held and discarded messages, a stopped
- * repair, a partly published event, a replaced message and an erased customer. Releases before 0.6.0 lack some of
- * these features.
+ * repair, a partly published event, a replaced message and an erased customer.
  *
- *     node test/compat/in-flight/record.ts RELEASE CHECKOUT
+ *     node test/compat/in-flight/record.ts SHAPE CHECKOUT
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { storeOnce } from '../../support/releases/store-once.ts';
+import { encodeDump, FIXTURES } from '../../support/releases/fixtures.ts';
 import { replaceVitest } from '../replace-vitest.ts';
-import { encodeDump } from '../stored/scenario.ts';
 import { createReceipts, createRelay, createShops, QUEUES, STORED_TABLES } from './scenario.ts';
 
-const [release, checkout] = process.argv.slice(2);
-assert(release !== undefined && checkout !== undefined, 'Usage: record.ts RELEASE CHECKOUT');
+const [shape, checkout] = process.argv.slice(2);
+assert(shape !== undefined && checkout !== undefined, 'Usage: record.ts SHAPE CHECKOUT');
 
 replaceVitest();
 const load = (path: string) => import(resolve(checkout, path));
@@ -79,8 +77,7 @@ async function dump(h: typeof shops | typeof relay | typeof receipts) {
   return { now: h.clock.now(), tables, messages, listed: await h.json('events list') };
 }
 writeFileSync(
-  resolve(import.meta.dirname, '../fixtures', release, 'in-flight.json'),
+  resolve(FIXTURES, `in-flight/${shape}.json`),
   encodeDump({ shops: await dump(shops), relay: { ...(await dump(relay)), sent: relay.sent } }),
 );
-writeFileSync(resolve(import.meta.dirname, '../fixtures', release, 'corrected.json'), encodeDump(await dump(receipts)));
-storeOnce(release);
+writeFileSync(resolve(FIXTURES, `corrections/${shape}.json`), encodeDump(await dump(receipts)));

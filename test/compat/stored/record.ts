@@ -1,26 +1,30 @@
 /**
  * Records a release's SQL tables, route records, history records and exported events by running its own code.
  *
- *     node test/compat/stored/record.ts RELEASE CHECKOUT
+ *     node test/compat/stored/record.ts SHAPE CHECKOUT
  */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { PGlite } from '@electric-sql/pglite';
 import type * as Postgres from '../../../lambda/postgres.ts';
 import type * as History from '../../support/history/test-system.ts';
-import { storeOnce } from '../../support/releases/store-once.ts';
+import { encodeDump, FIXTURES } from '../../support/releases/fixtures.ts';
 import { replaceVitest } from '../replace-vitest.ts';
 import { startApplication } from './route-scenario.ts';
-import { createSqlSender, encodeDump } from './scenario.ts';
+import { createSqlSender } from './scenario.ts';
 
-const [release, checkout] = process.argv.slice(2);
-assert(release !== undefined && checkout !== undefined, 'Usage: record.ts RELEASE CHECKOUT');
+const [shape, checkout] = process.argv.slice(2);
+assert(shape !== undefined && checkout !== undefined, 'Usage: record.ts SHAPE CHECKOUT');
 
 replaceVitest();
 const load = (path: string) => import(resolve(checkout, path));
-const folder = resolve(import.meta.dirname, '../fixtures', release);
+
+function write(path: string, content: string | Uint8Array): void {
+  mkdirSync(dirname(join(FIXTURES, path)), { recursive: true });
+  writeFileSync(join(FIXTURES, path), content);
+}
 
 async function dumpRows(pglite: PGlite): Promise<readonly string[]> {
   const statements = [];
@@ -53,8 +57,8 @@ async function recordSql(): Promise<void> {
   });
 
   statements.push(...(await dumpRows(pglite)));
-  writeFileSync(join(folder, 'postgres.sql'), `${statements.join('\n')}\n`);
-  writeFileSync(join(folder, 'postgres-inbox.json'), encodeDump(await stage.items('inbox')));
+  write(`postgres/${shape}/tables.sql`, `${statements.join('\n')}\n`);
+  write(`postgres/${shape}/inbox.json`, encodeDump(await stage.items('inbox')));
   await pglite.close();
 }
 
@@ -82,8 +86,7 @@ async function recordHistory(): Promise<void> {
   await h.run('events export shop processed');
   await h.run('events export batch second');
   assert.equal(h.files.size, 2);
-  mkdirSync(join(folder, 'exports'), { recursive: true });
-  for (const [name, bytes] of h.files) writeFileSync(join(folder, 'exports', basename(name)), bytes);
+  for (const [name, bytes] of h.files) write(`exports/${shape}/${basename(name)}`, bytes);
 
   h.setOutage(true);
   await h.deliver('unwritten');
@@ -96,7 +99,7 @@ async function recordHistory(): Promise<void> {
     objects: [...h.stored],
     writes: h.queues.messages(HISTORY_QUEUE).map(({ body }) => body),
   };
-  writeFileSync(join(folder, 'history.json'), encodeDump(dump));
+  write(`history/${shape}.json`, encodeDump(dump));
 }
 
 async function recordRoutes(): Promise<void> {
@@ -140,10 +143,9 @@ async function recordRoutes(): Promise<void> {
 
   const sql = [entry.schemaSql(), ...(await dumpRows(pglite))].join('\n');
   const tables = { inbox: await h.items('inbox'), history: await h.items() };
-  writeFileSync(join(folder, 'routes.json'), encodeDump({ committedAt, sql, tables, shown }));
+  write(`routes/${shape}.json`, encodeDump({ committedAt, sql, tables, shown }));
 }
 
 await recordSql();
 await recordHistory();
-if (!['0daabcc', '0.2.0', '0.3.0'].includes(release)) await recordRoutes();
-storeOnce(release);
+await recordRoutes();

@@ -1,4 +1,4 @@
-/** The application and the file formats that the recorder and the tests share. */
+/** The application that the recorder and the tests share. */
 import type { PGlite } from '@electric-sql/pglite';
 import type { EventRule } from '../../../lambda/oncehook.ts';
 import type * as Postgres from '../../../lambda/postgres.ts';
@@ -27,12 +27,3 @@ export function createSqlSender({ postgres, fromPglite }: typeof Postgres, pglit
     return (await protocol.process(anEvent({ source, eventId }), rule)).kind;
   };
 }
-
-/** JSON in which bytes are `{ $bytes: base64 }`. */
-export const encodeDump = (dump: object): string =>
-  `${JSON.stringify(dump, function (key, value) {
-    return this[key] instanceof Uint8Array ? { $bytes: Buffer.from(this[key]).toString('base64') } : value;
-  })}\n`;
-
-export const decodeDump = (text: string) =>
-  JSON.parse(text, (_key, value) => (value?.$bytes === undefined ? value : Buffer.from(value.$bytes, 'base64')));

@@ -17,7 +17,7 @@ import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase } from '../../support/postgres/fixture.ts';
 import { createPipeline } from '../../support/postgres/pipeline.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
-import { forwardAsPrevious, loadPeer, PEER_RELEASES } from '../../support/releases/previous-release.ts';
+import { forwardAsPrevious, previousPostgres } from '../../support/releases/previous-release.ts';
 
 const servers = useServers();
 const SECRET = `whsec_${Buffer.alloc(32, 7).toString('base64')}`;
@@ -104,9 +104,9 @@ it('shows the note although the response was lost, and not once an earlier relea
   expect(await hasNote()).toBe(false);
 });
 
-it.each(PEER_RELEASES)('a route without statements works with the forward and the route of %s', async (release) => {
-  const attempt = { release, url: await serve(() => {}), secret: SECRET };
-  const { ambient, fromPg, postgres } = await loadPeer('postgres', release);
+it('a route without statements works with the forward and the route of the previous release', async () => {
+  const attempt = { url: await serve(() => {}), secret: SECRET };
+  const { ambient, fromPg, postgres } = previousPostgres;
   const pool = ambient(aPool());
   expect(await forwardAsPrevious(attempt)).toMatchObject({ kind: 'applied' });
 

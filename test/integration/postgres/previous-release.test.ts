@@ -1,4 +1,4 @@
-/** `forward` and `db.route`, each with the other's earlier releases. */
+/** `forward` and `db.route`, each with the other's previous release. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
@@ -11,12 +11,7 @@ import { SECRET } from '../../support/postgres/ambient/forwarded.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
-import {
-  forwardAsPrevious,
-  loadPeer,
-  PEER_RELEASES,
-  type previousPostgres,
-} from '../../support/releases/previous-release.ts';
+import { forwardAsPrevious, previousPostgres } from '../../support/releases/previous-release.ts';
 
 const servers = useServers();
 
@@ -48,8 +43,8 @@ async function startRoute({ ambient, fromPg, postgres }: typeof previousPostgres
   return `http://127.0.0.1:${Object(server.address()).port}/webhook`;
 }
 
-it.each(PEER_RELEASES)('applies an event once through the db.route of %s', async (release) => {
-  const handle = forward(await startRoute(await loadPeer('postgres', release)), { secret: 'app' });
+it('applies an event once through the db.route of the previous release', async () => {
+  const handle = forward(await startRoute(previousPostgres), { secret: 'app' });
   const sources = defineSources({ shop: { provider: stripe(), on: { '*': { handle, serialize: () => 'cus_1' } } } });
   await using receiver = await testReceiver({ sources, secrets: { app: SECRET } });
 
@@ -62,8 +57,8 @@ it.each(PEER_RELEASES)('applies an event once through the db.route of %s', async
   expect(receiver.outcomes.at(-1)).toMatchObject({ outcome: 'duplicate' });
 });
 
-it.each(PEER_RELEASES)('applies an event from the forward of %s once, and again for a replay', async (release) => {
-  const attempt = { release, url: await startRoute(currentPostgres), secret: SECRET };
+it('applies an event from the forward of the previous release once, and again for a replay', async () => {
+  const attempt = { url: await startRoute(currentPostgres), secret: SECRET };
   const kinds = [];
 
   for (const generation of [1, 1, 1, 2]) kinds.push((await forwardAsPrevious({ ...attempt, generation })).kind);

@@ -16,7 +16,6 @@ import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
 import { forwardAsPrevious, previousPostgres } from '../../support/releases/previous-release.ts';
-import { loadRuntime } from '../../support/releases/previous-runtime.ts';
 import { startRoute } from '../../support/route-server.ts';
 
 const servers = useServers();
@@ -271,26 +270,17 @@ describe('a SQL handler in a new inbox', () => {
     ]);
   });
 
-  it('stores a warning with the event that it skipped, which the CLI of 0.4.0 also shows', async () => {
+  it('stores a warning with the event that it skipped', async () => {
     const { sources } = await aSqlHandler();
     const [first, second] = [await aStack(sources), await aStack(sources, 60_000)];
-    const previous = loadRuntime('0.4.0');
-    const inbox = async () => previous.createOperatorInbox({ client: second.stage.client, table: 'inbox' });
-    const { context, printed } = second.anOperator();
 
     await first.send();
     await second.send();
-    const openDeployment = async () => ({ ...second.deployment, inbox });
-    await previous.run(['inbox', 'show', 'shop', 'e1', '--json', '--stack', 'Test'], { ...context, openDeployment });
 
     expect([(await first.shown()).warnings, (await second.shown()).warnings]).toEqual([
       [],
       [{ warning: 'applied-elsewhere', advice: expect.stringContaining('its own schema') }],
     ]);
-    expect(JSON.parse(printed.join(''))).toMatchObject({
-      status: 'processed',
-      result: { warnings: ['applied-elsewhere'] },
-    });
   });
 
   it('applies that event again for a replay', async () => {

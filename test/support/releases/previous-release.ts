@@ -1,27 +1,16 @@
 /** The previous release's `forward` and `db.route`. Receivers and applications upgrade separately, so each must work with the other. */
 import { request } from 'node:http';
-import { pathToFileURL } from 'node:url';
 import type * as Postgres from '../../../lambda/postgres.ts';
 import { anEvent } from '../events.ts';
-import { bundleOf, releasesWith } from './releases.ts';
-
-/** The releases that have `forward` and `db.route`. */
-export const PEER_RELEASES = releasesWith('peers');
-
-/** Loads one of a release's two bundles. */
-export const loadPeer = (name: 'postgres' | 'forward', release = '0.2.0') =>
-  import(pathToFileURL(bundleOf(release, name)).href);
+import { loadBundle } from './bundles.ts';
 
 /**
  * The previous release's `oncehook/postgres`. Give its `ambient` a separate pool, not one that the current release has
  * wrapped.
  */
-export const previousPostgres: Pick<typeof Postgres, 'ambient' | 'fromPg' | 'fromPglite' | 'postgres' | 'schemaSql'> =
-  await loadPeer('postgres');
+export const previousPostgres: typeof Postgres = loadBundle('postgres');
 
 interface PreviousAttempt {
-  /** @default 0.2.0 */
-  readonly release?: string;
   readonly url: string;
   readonly secret: string;
   readonly event?: Parameters<typeof anEvent>[0];
@@ -30,8 +19,8 @@ interface PreviousAttempt {
 }
 
 /** Posts one Stripe event as the previous release's worker does, and returns its verdict, such as `applied` or `failed`. */
-export async function forwardAsPrevious({ release, url, secret, event, generation = 1, lock }: PreviousAttempt) {
-  const previous = await loadPeer('forward', release);
+export async function forwardAsPrevious({ url, secret, event, generation = 1, lock }: PreviousAttempt) {
+  const previous = loadBundle('forward');
   const clock = { now: Date.now };
   const post = previous.createHttpPost({ isAllowed: (address: string) => address === '127.0.0.1', open: request });
   const settings = previous.readForwardOptions({ secret: 'app' });
@@ -49,8 +38,6 @@ export async function forwardAsPrevious({ release, url, secret, event, generatio
         event: anEvent({ source: 'stripe', ...event }),
         generation,
         lock,
-        // Releases before 0.4.0 read `clears` from the claim, and later ones from its notes.
-        clears,
         notes: { clears },
       },
       invocation: { endsAt: Date.now() + 60_000, signal: new AbortController().signal },

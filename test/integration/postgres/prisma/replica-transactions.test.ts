@@ -11,7 +11,7 @@ import { useServers } from '../../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../../support/postgres/fixture.ts';
 import { urlOf } from '../../../support/postgres/servers.ts';
 import { createProtocol } from '../../../support/protocol.ts';
-import { loadPeer } from '../../../support/releases/previous-release.ts';
+import { previousPostgres } from '../../../support/releases/previous-release.ts';
 import { PRISMA } from './client.ts';
 import type { PrismaClient } from './generated/client.ts';
 
@@ -36,7 +36,7 @@ const COUNTS: Readonly<Record<string, (replica: PrismaClient, release: typeof cu
 };
 
 describe.each<[string, typeof current]>([
-  ['release 0.3.0', await loadPeer('postgres', '0.3.0')],
+  ['the previous release', previousPostgres],
   ['this release', current],
 ])('with %s', (_name, release) => {
   /** The body writes an account, and then one that is named after the replica's count. */

@@ -19,7 +19,7 @@ import { CASES, useServers } from '../../../support/postgres/conformance.ts';
 import { type Body, type Cases, resetDatabase, runSql, withFixture } from '../../../support/postgres/fixture.ts';
 import { urlOf } from '../../../support/postgres/servers.ts';
 import { createProtocol } from '../../../support/protocol.ts';
-import { loadPeer } from '../../../support/releases/previous-release.ts';
+import { previousPostgres } from '../../../support/releases/previous-release.ts';
 import { describeMeaning } from '../ambient/meaning.ts';
 import { describeAmbient } from '../ambient/rules.ts';
 import { drizzleOnPostgresJs, openPostgresJs, type PostgresJsBuild, postgresJs } from './postgres-js-clients.ts';
@@ -96,7 +96,7 @@ describe.each(VERSIONS)('a SQL handler on postgres.js %i', (version) => {
     expect([outcome.kind, pool.unsafe === unsafe]).toEqual(['processed', true]);
   });
 
-  it('gives the same results through Drizzle as release 0.3.0', async () => {
+  it('gives the same results through Drizzle as the previous release', async () => {
     const { library } = drizzleOnPostgresJs(version);
     const nested = (tx: unknown, run: (inner: { rollback(): never }) => unknown) => Object(tx).transaction(run);
     const programs = [
@@ -109,7 +109,7 @@ describe.each(VERSIONS)('a SQL handler on postgres.js %i', (version) => {
     ];
     const results: unknown[][] = [];
 
-    for (const release of [await loadPeer('postgres', '0.3.0'), entry]) {
+    for (const release of [previousPostgres, entry]) {
       await withFixture({ servers: servers(), port: servers().port, entry: release, library }, async (f) => {
         const outcomes: unknown[] = [];
         for (const [n, program] of programs.entries()) {

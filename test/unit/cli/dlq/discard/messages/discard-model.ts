@@ -8,7 +8,6 @@
 import { type DurationMs, hours } from '../../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
 import { aMailer } from '../../../../../support/history/a-mailer.ts';
-import { loadRuntime } from '../../../../../support/releases/previous-runtime.ts';
 
 export const PARKS = ['reject', 'outage', 'park and wait'] as const;
 export const COPIES = ['copy the first', 'copy the last', 'replay', 'correct'] as const;
@@ -27,7 +26,7 @@ type Action = (typeof PARKS | typeof COPIES | typeof REDRIVES | typeof DISCARDS 
 export interface History {
   readonly isFifo: boolean;
   readonly hasSteps: boolean;
-  /** Whether the consumer is that of 0.12.0, which stores no park reason, until the first discard. */
+  /** Whether the message's row lacks its park reason until the first discard, as an old row does. */
   readonly isOld: boolean;
   readonly actions: readonly Action[];
 }
@@ -38,11 +37,19 @@ type Copy = ReturnType<Mailer['queues']['messages']>[number];
 const ID = 'ledger#a1#1';
 const addressOf = ({ body }: Copy): string => JSON.parse(body).to;
 
+async function removeParkReasons({ stage }: Mailer): Promise<void> {
+  for (const { lastError, ...row } of await stage.items('inbox')) {
+    if (typeof lastError !== 'object' || lastError === null || !('parkedAs' in lastError)) continue;
+    const { parkedAs: _, ...error } = lastError;
+    await stage.put('inbox', { ...row, lastError: error });
+  }
+}
+
 /** Returns the rules that the history broke. @param plant Damages the system, to test the model. */
 export async function runHistory(history: History, plant?: (m: Mailer) => void): Promise<readonly string[]> {
   const m = await aMailer(history);
   const { api, clock, queues, urls } = m;
-  if (history.isOld) m.deployConsumer(loadRuntime('0.12.0'));
+  let { isOld } = history;
   plant?.(m);
   const violations: string[] = [];
   const emitted: Copy[] = [];
@@ -73,6 +80,7 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
       if (m.inQueue('outbox').length === 0) break;
       clock.advance(delay);
       await m.consume();
+      if (isOld) await removeParkReasons(m);
     }
     for (const outcome of m.messageOutcomes.slice(outcomes)) if (outcome.kind === 'parked') parkedAs = [outcome.reason];
     for (const to of api.attempted.slice(attempts)) {
@@ -96,7 +104,7 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
   }
 
   async function discard(selection: string, because?: string): Promise<void> {
-    m.deployConsumer();
+    isOld = false;
     const before = deadLetters();
     const { notes, printed } = await whileHidden(async () => {
       if (selection !== 'console') return m.run(`dlq discard --queue outbox ${selection} --reason wrong --yes --json`);
@@ -130,7 +138,7 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
     if (!deleted.some(({ attributes }) => attributes['createdAt'] === last().attributes['createdAt'])) return false;
     // An accepted limit: the discard warns, and stops the redrive of an equal dead letter.
     if (notes.includes('stops that too')) return true;
-    // A row of 0.12.0 can refute only `permanent`, the reason that it gave every second copy.
+    // A row without a park reason can refute only `permanent`, which is then the reason of every second copy.
     return history.isOld && because !== 'permanent';
   }
 

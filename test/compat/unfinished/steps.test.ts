@@ -1,0 +1,77 @@
+/** Finishes messages whose steps a release recorded before their attempt failed. */
+import { describe, expect, it } from 'vitest';
+import { type ConsumerWork, hours, type MessageHandler } from '../../../lambda/oncehook.ts';
+import { addTo, twoReleases } from '../../support/releases/two-releases.ts';
+import { storedStates } from './stored-states.ts';
+
+const { shapes, open } = storedStates('steps');
+
+type Code = (work: ConsumerWork, call: <T>(result: T) => Promise<T>) => Promise<unknown>;
+
+/**
+ * Finishes a message that failed after `code`.
+ *
+ * @param code Its steps call `call`, which returns its argument.
+ */
+async function finish(shape: string, state: string, code: Code) {
+  const [calls, results]: [unknown[], unknown[]] = [[], []];
+  async function call<T>(result: T): Promise<T> {
+    calls.push(result);
+    return result;
+  }
+  const failing: MessageHandler = async (_message, work) => {
+    await code(work, async (result) => result);
+    throw new Error('down');
+  };
+  const handle: MessageHandler = async (_message, work) => void results.push(await code(work, call));
+  const stack = await open(
+    [shape, state],
+    () => twoReleases({ consumer: ({ onceConsumer }) => onceConsumer(handle) }),
+    async ({ on, payAs }, runtime) => {
+      await payAs('cus_a', 'a1');
+      await on(runtime, { consumer: ({ onceConsumer }) => onceConsumer(failing) }).consume();
+    },
+  );
+
+  await stack.current.pass(hours(1));
+
+  const row = (await stack.stage.items('inbox')).find(({ source }) => source === 'outbox:');
+  return { calls, results, row };
+}
+
+describe.each(shapes)('steps in the shape %s', (shape) => {
+  it('return their results, and are not repeated', async () => {
+    const finished = await finish(shape, 'one step', (work, call) => work.step('render', () => call('receipt 1')));
+
+    expect(finished).toMatchObject({ calls: [], results: ['receipt 1'], row: { status: 'processed' } });
+  });
+
+  it('are not repeated if they were nested, or skipped by alreadyDone', async () => {
+    const finished = await finish(shape, 'nested and skipped', async (work, call) => {
+      await work.step('outer', () => work.step('inner', async () => void (await call(work.alsoOnce('paid:1')))));
+      await work.step<unknown>('skipped', () => call(1), { alreadyDone: async () => null });
+    });
+
+    expect(finished).toMatchObject({ calls: [], row: { status: 'processed' } });
+  });
+
+  it("return an SDK's failure that they recorded as a result", async () => {
+    const failure = { data: null, error: { statusCode: 500 } };
+
+    const finished = await finish(shape, 'failed call', (work, call) => work.step('mail', () => call(failure)));
+
+    expect(finished).toMatchObject({ calls: [], results: [failure], row: { status: 'processed' } });
+  });
+});
+
+it('finishes a message whose unmarked steps fill the limit exactly', async () => {
+  // With the three records' names and times, this makes 32 KB.
+  const largest = 'x'.repeat(32_633);
+
+  const finished = await finish('unmarked', 'largest', async (work, call) => {
+    await work.step('outer', () => work.step('inner', async () => work.alsoOnce('paid:1')));
+    await work.step('large', () => call([work.write(addTo('a', 1)), largest].join('')));
+  });
+
+  expect(finished).toMatchObject({ calls: [], row: { status: 'processed' } });
+});
