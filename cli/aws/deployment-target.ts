@@ -32,9 +32,6 @@ export type DeploymentTarget =
       readonly receiver?: string | undefined;
     });
 
-/** Where AWS requests go: a deployment, or a Region without a stack. */
-export type Account = DeploymentTarget | (Remote & { readonly kind: 'region' });
-
 /**
  * @param stack A stack's name or ARN, optionally followed by `/<receiver>`.
  * @throws UserError when neither a stack nor a running emulator is available.
@@ -103,7 +100,7 @@ export const titleOf = (service: ServiceName): string => TITLES[service];
  *
  * @throws UserError if the emulator does not provide the service.
  */
-export function clientConfig(target: Account, service: ServiceName) {
+export function clientConfig(target: DeploymentTarget, service: ServiceName) {
   const timeouts = { maxAttempts: 3, requestHandler: REQUEST_TIMEOUTS };
   if (target.kind !== 'local')
     return {

@@ -5,7 +5,16 @@ import { type SourceName, withoutTenant } from '../../lambda/core/inbox/tenant-k
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
-import { type Resources, receiverOf, resourcesOfLocal, resourcesOfStack, webhookUrlsOf } from './resources.ts';
+import { requireProtocol } from './require-protocol.ts';
+import {
+  functionNamesOf,
+  hasReceiver,
+  type Resources,
+  receiverOf,
+  resourcesOfLocal,
+  resourcesOfStack,
+  webhookUrlsOf,
+} from './resources.ts';
 
 interface Discovered {
   readonly resources: Resources;
@@ -14,12 +23,13 @@ interface Discovered {
   readonly accountId?: string | undefined;
   readonly createdAt: EpochMs | undefined;
   readonly updatedAt?: EpochMs | undefined;
+  readonly whyUnchecked?: string | undefined;
   readonly dashboardUrl?: string | undefined;
   /** The targets of `publish`. The emulator reports none, because it replaces them with stand-ins. */
   readonly targets: TargetsOutput;
   readSources(): Promise<Sources | undefined>;
-  /** The stack output `FunctionNames`, which the earliest releases lack. */
-  readFunctionNames(): Promise<string | undefined>;
+  /** By role. `undefined` if the emulator's state file names no stack. */
+  readFunctionNames(): Promise<Readonly<Record<string, string>> | undefined>;
 }
 
 /** Finds a receiver's resources and sources in its stack, or in the emulator's state file. */
@@ -44,7 +54,7 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
         if (typeof stack !== 'string') return undefined;
         const { readStack } = await import('./stack.ts');
         const { outputs } = await readStack(clientConfig(target, 'cloudformation'), stack);
-        return outputs[`${receiverOf(stack, outputs)}FunctionNames`];
+        return functionNamesOf(outputs, receiverOf(stack, outputs));
       },
     };
   }
@@ -54,7 +64,9 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
     target.stack,
   );
   const receiver = receiverOf(target.stack, outputs, target.receiver);
+  const whyUnchecked = hasReceiver(outputs, receiver) ? await requireProtocol(target, outputs, receiver) : undefined;
   return {
+    whyUnchecked,
     resources: resourcesOfStack(target.stack, outputs, receiver),
     sourceNames: webhookUrlsOf(outputs, receiver).map((url) => withoutTenant(url.slice(url.lastIndexOf('/') + 1))),
     sourcesWithTenants: outputs[`${receiver}${TENANTS_OUTPUT}`]?.split(',').map(withoutTenant) ?? [],
@@ -68,7 +80,7 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
       const lists = [snapshotsKey, tenantSnapshotsKey].map((keyOf) => valueAt(metadata, [keyOf(receiver)]));
       return lists.some(Array.isArray) ? decodeSources(lists.filter(Array.isArray).flat()) : undefined;
     },
-    readFunctionNames: async () => outputs[`${receiver}FunctionNames`],
+    readFunctionNames: async () => functionNamesOf(outputs, receiver),
   };
 }
 

@@ -6,7 +6,7 @@ import {
   UpdateEventSourceMappingCommand,
 } from '@aws-sdk/client-lambda';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
-import { SEQUENCES, WORKER_PROTOCOL } from '../../lambda/contract.ts';
+import { SEQUENCES } from '../../lambda/contract.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -30,13 +30,8 @@ export interface PauseNote {
  * failure.
  */
 export interface OperatorWorker {
-  /**
-   * Reads the worker's configuration. `hasControl` is false if its `WORKER_PROTOCOL` is lower than `protocol`, so that
-   * it would misinterpret or ignore the command.
-   *
-   * @param protocol By default 1, which `events retry` and `events park` need.
-   */
-  describe(protocol?: number): Promise<{ readonly hasControl: boolean; readonly timeout: DurationMs }>;
+  /** The worker function's timeout. */
+  timeout(): Promise<DurationMs>;
   /** Lambda's current state of the mapping, such as `Enabled` or `Disabling`. */
   state(): Promise<string>;
   /** @returns `false` if Lambda is still applying an earlier change. */
@@ -71,13 +66,12 @@ export function createOperatorWorker(
   }
 
   return {
-    async describe(protocol = 1) {
+    async timeout() {
       const { FunctionArn: FunctionName } = known ?? (await readMapping());
-      const { Environment, Timeout = 0 } = await ask('GetFunctionConfiguration', () =>
+      const { Timeout = 0 } = await ask('GetFunctionConfiguration', () =>
         lambda.send(new GetFunctionConfigurationCommand({ FunctionName })),
       );
-      const deployed = Number(Environment?.Variables?.[WORKER_PROTOCOL.variable] ?? 0);
-      return { hasControl: deployed >= protocol, timeout: seconds(Timeout) };
+      return seconds(Timeout);
     },
     state: async () => (await readMapping()).State ?? '',
     async setEnabled(Enabled) {

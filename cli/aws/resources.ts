@@ -41,7 +41,7 @@ export type Resources = { readonly [Name in Exclude<Part, OptionalPart>]: string
   readonly [Name in OptionalPart]?: string;
 };
 
-type Outputs = Readonly<Record<string, string>>;
+export type Outputs = Readonly<Record<string, string>>;
 
 /**
  * The prefix of a receiver's output IDs: its name, or nothing for a receiver that owns its stack.
@@ -63,6 +63,14 @@ export function receiverOf(stack: string, outputs: Outputs, named?: string): str
 export const webhookUrlsOf = (outputs: Outputs, receiver: string): readonly string[] =>
   Object.entries(outputs).flatMap(([id, url]) => (id.startsWith(`${receiver}${PARTS.webhooksUrl[0]}`) ? [url] : []));
 
+/** The names of a receiver's Lambda functions by role, such as `work`. */
+export const functionNamesOf = (outputs: Outputs, receiver: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(outputs[`${receiver}FunctionNames`]?.split(',').map((entry) => entry.split('=')) ?? []);
+
+/** Whether the stack has this receiver. */
+export const hasReceiver = (outputs: Outputs, receiver: string): boolean =>
+  `${receiver}${PARTS.inboxTable[0]}` in outputs;
+
 /** The resources of a receiver in a stack. @throws UserError when an output is missing. */
 export function resourcesOfStack(stack: string, outputs: Outputs, named?: string): Resources {
   const receiver = receiverOf(stack, outputs, named);
@@ -70,8 +78,7 @@ export function resourcesOfStack(stack: string, outputs: Outputs, named?: string
   return read(
     (part) => {
       if (part === 'webhooksUrl') return webhook?.slice(0, webhook.lastIndexOf('/'));
-      // The first release had a fixed namespace and no output for it.
-      return outputs[`${receiver}${PARTS[part][0]}`] ?? (part === 'metricNamespace' ? 'Oncehook' : undefined);
+      return outputs[`${receiver}${PARTS[part][0]}`];
     },
     (part) => {
       throw new UserError(`Stack "${stack}" has no output "${PARTS[part][0]}". Check --stack, or redeploy.`);

@@ -11,7 +11,7 @@ import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { needsPolicy, withExplainedErrors } from './explain-error.ts';
 import { createHistoryObjects } from './history-objects.ts';
 import type { OwnTable } from './inspection.ts';
-import { receiverOf, resourcesOfStack } from './resources.ts';
+import { functionNamesOf, receiverOf, resourcesOfStack } from './resources.ts';
 import { readStack } from './stack.ts';
 
 /** The requests that only `doctor --deep` makes. Every method throws a UserError on failure. */
@@ -29,17 +29,13 @@ export interface SelfTestAccess {
 /** Long enough for a cold start plus the longest timeout of the receive function. */
 const INVOKE_TIMEOUT_MS = 40_000;
 
-/** @returns `undefined` for a deployment of an earlier release, whose functions must not be invoked. */
-export async function openSelfTestAccess(target: DeploymentTarget): Promise<SelfTestAccess | undefined> {
+export async function openSelfTestAccess(target: DeploymentTarget): Promise<SelfTestAccess> {
   const isLocal = target.kind === 'local';
-  const stack = isLocal ? valueAt(target.state, ['stackName']) : target.stack;
-  if (typeof stack !== 'string') return undefined;
+  const stack = isLocal ? String(valueAt(target.state, ['stackName'])) : target.stack;
   const { outputs, readMetadata } = await readStack(clientConfig(target, 'cloudformation'), stack);
   const receiver = receiverOf(stack, outputs, isLocal ? undefined : target.receiver);
-  const names = outputs[`${receiver}FunctionNames`];
-  if (names === undefined) return undefined;
 
-  const functions: SelfTestAccess['functions'] = Object.fromEntries(names.split(',').map((entry) => entry.split('=')));
+  const functions = functionNamesOf(outputs, receiver);
   const tables = valueAt(await readMetadata(), [tableActionsKey(receiver)]);
   const resources = resourcesOfStack(stack, outputs, receiver);
   const { bodiesBucket: bucket = '', historyTable = '' } = resources;

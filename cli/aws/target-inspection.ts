@@ -2,7 +2,7 @@ import { DescribeEventBusCommand, EventBridgeClient } from '@aws-sdk/client-even
 import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import type { TargetsOutput } from '../../lambda/contract.ts';
-import { type Account, clientConfig } from './deployment-target.ts';
+import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { type AwsRequest, attachPolicy, explainError } from './explain-error.ts';
 
 /** A target of `publish`, as its stack describes it. */
@@ -23,7 +23,7 @@ export interface InspectedTarget {
 /** The key policy of the AWS managed key allows the whole account. */
 const AWS_MANAGED_KEY = /(^|:)alias\/aws\/sqs$/;
 
-export function createTargetInspection(account: Account, targets: TargetsOutput): readonly InspectedTarget[] {
+export function createTargetInspection(account: DeploymentTarget, targets: TargetsOutput): readonly InspectedTarget[] {
   const events = new EventBridgeClient(clientConfig(account, 'events'));
   // Keeps the configured endpoint, which the SDK would otherwise replace with the host of the queue's URL.
   const sqs = new SQSClient({ ...clientConfig(account, 'sqs'), useQueueUrlAsEndpoint: false });

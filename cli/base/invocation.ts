@@ -6,8 +6,6 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 export interface Invocation {
   readonly stack?: string | undefined;
-  readonly secretId?: string | undefined;
-  readonly local?: true | undefined;
   readonly region?: string | undefined;
   readonly profile?: string | undefined;
   readonly proxy?: string | undefined;

@@ -18,11 +18,10 @@ export function suggest(command: string, ...operands: readonly string[]): string
 }
 
 function targetOptions(): readonly string[] {
-  const { stack, secretId, local, region, profile, proxy, entry } = invocation();
+  const { stack, region, profile, proxy, entry } = invocation();
   // A proxy's credentials must not be printed.
-  const values = { stack, 'secret-id': secretId, region, profile, proxy: proxy?.includes('@') ? 'URL' : proxy, entry };
-  return [
-    ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${shellWord(value)}`)),
-    ...(local === true ? ['--local'] : []),
-  ];
+  const values = { stack, region, profile, proxy: proxy?.includes('@') ? 'URL' : proxy, entry };
+  return Object.entries(values).flatMap(([flag, value]) =>
+    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
+  );
 }

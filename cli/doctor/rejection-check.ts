@@ -2,8 +2,8 @@ import { METRICS } from '../../lambda/contract.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { LOOKBACK_DAYS, listCounts, readRecentCounts } from '../toolkit/recent-counts.ts';
-import { countRejected, pointToRejections, REJECTED, reportsCauses } from '../toolkit/rejections.ts';
-import { type Finding, ok, skip, warn } from './check.ts';
+import { countRejected, pointToRejections, REJECTED } from '../toolkit/rejections.ts';
+import { type Finding, ok, warn } from './check.ts';
 
 const { signedButRejected, wrongTenantSignature } = METRICS;
 
@@ -19,13 +19,11 @@ export async function checkRejections(
   const { sourceNames, sourcesWithTenants } = deployment;
   const names = [...REJECTED, signedButRejected, wrongTenantSignature];
   const counts = await readRecentCounts(deployment, sourceNames, names, now);
-  const hasCauses = await reportsCauses(deployment);
-  const pointer = await pointToRejections(deployment);
+  const pointer = pointToRejections(deployment);
   const period = `in the last ${LOOKBACK_DAYS} days`;
 
   const ofTenants = sourcesWithTenants.map((source) => {
     const name = `signatures of ${source}`;
-    if (!hasCauses) return skip(name, "not checked: the receive function's log has each tenant's rejected deliveries");
     const wrong = counts.get(source)?.(wrongTenantSignature) ?? 0;
     if (wrong === 0) return ok(name, `no known tenant had a wrong one ${period}`);
     const what = `${wrong} ${wrong === 1 ? 'delivery' : 'deliveries'} to known tenants failed verification ${period}`;
@@ -39,13 +37,5 @@ export async function checkRejections(
   }
   const all = listCounts(counts, countRejected);
   if (all === '') return [...ofTenants, ok(check, `none in ${LOOKBACK_DAYS} days`)];
-  return [
-    ...ofTenants,
-    hasCauses
-      ? ok(check, `some ${period} (${all}), which anyone can cause. ${pointer}`)
-      : skip(
-          check,
-          `some ${period} (${all}), but the deployed release does not tell probes from lost events. ${pointer}`,
-        ),
-  ];
+  return [...ofTenants, ok(check, `some ${period} (${all}), which anyone can cause. ${pointer}`)];
 }

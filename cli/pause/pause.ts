@@ -14,7 +14,6 @@ import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorWorker, PauseNote } from '../aws/operator-worker.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
 import { deployedSources } from '../toolkit/deployed-sources.ts';
-import { requireControl } from './require-control.ts';
 
 /** Whether a mapping in this state starts no further attempts. */
 export const isStopped = (state: string): boolean => state === 'Disabled' || state === 'Disabling';
@@ -29,7 +28,7 @@ export async function readPause(
 }
 
 /**
- * Reads the pause note, or returns `undefined` if that fails, for example under an earlier release's operator policy.
+ * Reads the pause note, or returns `undefined` if that fails, for example because the operator's policy does not allow it.
  */
 export const visibleNote = async (deployment: Pick<Deployment, 'worker'>): Promise<PauseNote | undefined> =>
   (await deployment.worker()).readNote().catch((error: unknown) => {
@@ -42,8 +41,8 @@ const LAST_POLL = seconds(20);
 
 /** Disables the mapping. Returns how long attempts may still run. */
 export async function pauseWorker(deployment: Deployment, clock: Clock, decision: AuditInfo): Promise<DurationMs> {
-  const timeout = await requireControl(deployment, 'pause');
   const worker = await deployment.worker();
+  const timeout = await worker.timeout();
   const { isPaused, note } = await readPause(deployment);
   await worker.saveNote({ ...decision, at: isPaused && note !== undefined ? note.at : toIso(clock.now()) });
   await switchMapping(worker, clock, 'Disabled').catch(async (error: unknown) => {
@@ -57,7 +56,6 @@ export async function pauseWorker(deployment: Deployment, clock: Clock, decision
 
 /** Enables the mapping. Returns whether it was paused. */
 export async function resumeWorker(deployment: Deployment, clock: Clock): Promise<boolean> {
-  await requireControl(deployment, 'resume');
   const worker = await deployment.worker();
   const { isPaused, note } = await readPause(deployment);
   await switchMapping(worker, clock, 'Enabled');

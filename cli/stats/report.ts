@@ -60,7 +60,6 @@ export const statsAsJson = ({ source, from, to, stats, duplicateRate }: Stats) =
 
 /** Rows that add up to `total`, then the other non-zero metrics, or every metric with `showsAll`. */
 export function statsAsText(total: Stats, bySource: readonly Stats[], showsAll: boolean): readonly string[] {
-  const isRepair = ({ source = '' }: Stats): boolean => isRepairSource(source);
   const rowOf = (label: string, count: (name: MetricName) => number) => ({ label, counts: SUMMARY_METRICS.map(count) });
   const rest = rowOf('Other sources', (name) => Math.max(0, sumOf([total], name) - sumOf(bySource, name)));
   const rows = [
@@ -68,8 +67,7 @@ export function statsAsText(total: Stats, bySource: readonly Stats[], showsAll: 
     ...(bySource.length > 0 && rest.counts.some((count) => count > 0) ? [rest] : []),
   ].filter(({ label, counts }) => !isRepairSource(label) || counts.some((count) => count > 0));
   rows.push(rowOf(total.source ?? 'All sources', (name) => sumOf([total], name)));
-  // Release 0.4.0 counts a repair that was queued twice as a duplicate, although no provider sent it.
-  const hits = sumOf([total], METRICS.duplicates) - sumOf([total, ...bySource].filter(isRepair), METRICS.duplicates);
+  const hits = sumOf([total], METRICS.duplicates);
   const received = sumOf([total], METRICS.received);
   const share = received === 0 ? 'no events received' : `${((100 * hits) / received).toFixed(1)}% of received`;
   const others = total.stats.filter(

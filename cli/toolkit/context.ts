@@ -2,8 +2,7 @@ import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import type { Get, Post } from '../../lambda/core/http.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import type { Account, DeploymentTarget, Session, SessionOptions } from '../aws/deployment-target.ts';
-import type { SigningSecretStore } from '../aws/secrets-manager.ts';
+import type { DeploymentTarget, Session, SessionOptions } from '../aws/deployment-target.ts';
 import type { DryRunner, DryRunOptions } from '../base/dry-run-protocol.ts';
 import type { LocalState } from '../base/local-state.ts';
 import type { ResendLog, Terminal } from '../base/ports.ts';
@@ -50,8 +49,6 @@ export interface Context {
   openSession?(options: SessionOptions): Promise<Session>;
   /** @throws UserError if the stack does not exist or is not an Oncehook stack. */
   openDeployment(target: DeploymentTarget): Promise<Deployment>;
-  /** Opens a secret by name or ARN, without a stack. */
-  openSecrets(account: Account, secretId: string): Promise<SigningSecretStore>;
   /** The operator's name, for audit records. */
   operatorName(): string;
   /** A provider's API key from the environment. */

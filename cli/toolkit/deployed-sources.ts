@@ -1,6 +1,6 @@
 /**
  * Source definitions for operator commands. They come from the deployment. The application is loaded only for what the deployment
- * cannot supply: functions, sources that are not deployed yet, and the sources of an earlier release.
+ * cannot supply: functions, and sources that are not deployed yet.
  */
 
 import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';

@@ -1,5 +1,4 @@
 import { type DedupWindow, dedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
-import { seconds } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { readKnown } from '../../lambda/environment.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -17,10 +16,7 @@ export async function deployedWindow(
 ): Promise<DedupWindow | undefined> {
   const variables = (await inspection.workEnvironment()) ?? {};
   const { dedupWindowDays } = readKnown(variables);
-  if (dedupWindowDays !== undefined) return dedupWindow(dedupWindowDays);
-  // The first release stored the window in seconds.
-  const earlier = variables['ONCEHOOK_DEDUP_WINDOW_SECONDS'];
-  return earlier === undefined || earlier === 'forever' ? earlier : seconds(Number(earlier));
+  return dedupWindowDays === undefined ? undefined : dedupWindow(dedupWindowDays);
 }
 
 /**

@@ -3,7 +3,7 @@ import { parseName } from './filter-values.ts';
 
 /** Options that are not filters. For these, the last value wins, so that a caller can override a script's default. */
 const SETTINGS: ReadonlySet<string> = new Set(
-  'entry template stack region profile proxy secretId port limit max rate output reason by apiUrl probe probeType schema'.split(
+  'entry template stack region profile proxy port limit max rate output reason by apiUrl probe probeType schema'.split(
     ' ',
   ),
 );

@@ -34,7 +34,6 @@ export const withTargetOptions = (command: Command, json: string): Command =>
     )
     .option('--profile <name>', 'AWS profile (default: as for cdk deploy)')
     .option('--proxy <url>', 'proxy for AWS requests (default: HTTPS_PROXY)')
-    .addOption(new Option('--local', 'deprecated: the local emulator is the default').conflicts('stack').hideHelp())
     .option('--json', json);
 
 const matching =
@@ -78,6 +77,8 @@ export async function openAndAnnounce(target: DeploymentTarget, context: TargetC
     return deployment;
   } finally {
     context.terminal.note(describeTarget(target, deployment?.accountId));
+    if (deployment?.whyUnchecked !== undefined)
+      context.terminal.note(`note: The stack's release was not checked. ${deployment.whyUnchecked}`);
   }
 }
 

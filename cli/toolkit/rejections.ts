@@ -8,25 +8,16 @@ import type { Deployment } from '../aws/deployment.ts';
 import { unavailable } from '../base/expected-error.ts';
 import { type Count, LOOKBACK_DAYS, listCounts, readRecentCounts } from './recent-counts.ts';
 
-/** The `WORKER_PROTOCOL` version of the first release that counts rejections by cause, and has the widget. */
-const REJECTIONS_PROTOCOL = 3;
-
-export const reportsCauses = async (deployment: Pick<Deployment, 'worker'>): Promise<boolean> =>
-  (await (await deployment.worker()).describe(REJECTIONS_PROTOCOL)).hasControl;
-
 /** The metrics that {@link countRejected} needs. */
 export const REJECTED = [METRICS.rejected, METRICS.rejectedProbes];
 
 export const countRejected = (count: Count): number => count(METRICS.rejected) - count(METRICS.rejectedProbes);
 
 /** Says where to look. It can end with a URL or a query, so nothing may follow it on its line. */
-export async function pointToRejections(
-  deployment: Pick<Deployment, 'isLocal' | 'dashboardUrl' | 'worker'>,
-): Promise<string> {
+export function pointToRejections(deployment: Pick<Deployment, 'isLocal' | 'dashboardUrl'>): string {
   const { isLocal, dashboardUrl } = deployment;
   if (isLocal) return "The Deliveries view of the emulator's console has each one's reason.";
-  if (dashboardUrl !== undefined && (await reportsCauses(deployment)))
-    return `Select that period, and see "${REJECTIONS_WIDGET.title}" at ${dashboardUrl}`;
+  if (dashboardUrl !== undefined) return `Select that period, and see "${REJECTIONS_WIDGET.title}" at ${dashboardUrl}`;
   return `In CloudWatch Logs Insights, query the stack's ReceiveLogs log group: ${REJECTIONS_WIDGET.queryLines.join(' | ')}`;
 }
 
@@ -46,7 +37,7 @@ export async function rejectionHint(
     const found = listCounts(await readRecentCounts(deployment, sources, REJECTED, now), countRejected);
     if (found === '') return undefined;
     const scope = tenant === undefined ? '' : ', for all tenants together';
-    return `Deliveries were rejected in the last ${LOOKBACK_DAYS} days (${found}${scope}), and left no event. ${await pointToRejections(deployment)}`;
+    return `Deliveries were rejected in the last ${LOOKBACK_DAYS} days (${found}${scope}), and left no event. ${pointToRejections(deployment)}`;
   } catch (error) {
     // A hint must not change the command's result.
     return unavailable(error);

@@ -12,7 +12,7 @@ import {
 } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient, GetCommand, PutCommand, ScanCommand } from '@aws-sdk/lib-dynamodb';
 import { expect, vi } from 'vitest';
-import { openDeployment, openSecrets } from '../../cli/aws/deployment.ts';
+import { openDeployment } from '../../cli/aws/deployment.ts';
 import { run } from '../../cli/run.ts';
 import { loadSources } from '../../cli/terminal/files.ts';
 import { createGet, createPost } from '../../lambda/adapters/http/request.ts';
@@ -329,7 +329,6 @@ export async function operate(who: Who, args: readonly string[], stdin = '') {
       readFile: async () => Buffer.from(''),
       writeNewFile: async () => {},
       openDeployment,
-      openSecrets,
       operatorName: () => 'ada',
       apiKey: () => API_KEY,
       openResendLog: () => new Set<string>(),

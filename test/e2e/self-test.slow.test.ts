@@ -11,7 +11,6 @@ import { textAttributes } from '../../lambda/adapters/sqs/send-batch.ts';
 import { WINDOWS_KEY } from '../../lambda/contract.ts';
 import { ECHO_HEADER } from '../../lambda/core/self-test.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
-import { startStacksServer } from '../../packages/local/services/cloudformation/stacks-server.ts';
 import type { Access } from '../../packages/local/stack/specs/function-role.ts';
 import { deepDoctor, placeOf, startWithEntry } from '../support/deep-doctor.ts';
 import { startRoute } from '../support/route-server.ts';
@@ -173,25 +172,6 @@ describe('doctor --deep diagnoses', () => {
     const { fail } = await deepDoctor(aws, await withPolicies('OperatorPolicyArn'));
 
     expect(fail[0]).toMatch(/Access denied: lambda:InvokeFunction .* SelfTestPolicyArn/);
-  });
-
-  it('a stack deployed by an earlier release, without invoking its functions', async () => {
-    const earlier = await startStacksServer({
-      accessKeyId: aws.credentials.accessKeyId,
-      stack: () => ({ name: aws.stackName, createdAtMs: 0 }) as never,
-      outputs: () => Object.entries(outputs).flatMap(([id, value]) => (id === 'FunctionNames' ? [] : [{ id, value }])),
-    });
-    onTestFinished(earlier.close);
-    const calls = aws.gateway.calls.total;
-
-    const result = await deepDoctor(
-      aws,
-      { endpoints: { ...aws.endpoints, cloudformation: earlier.url } },
-      { post: () => expect.unreachable() },
-    );
-
-    expect(result).toMatchObject({ code: 1, fail: [expect.stringContaining('earlier release')] });
-    expect(aws.gateway.calls.total).toBe(calls);
   });
 });
 

@@ -96,7 +96,7 @@ export async function runSearch(line: string, { respond, cli = CURRENT, latency 
     inbox: async () => cli.createOperatorInbox(at(TABLES.inbox)),
     history: async () => cli.createOperatorHistory(at(HISTORY_CONFIG.table), createMemoryBodies().objects),
     historyQueue: async () => ({ depth: async () => 0 }),
-    worker: async () => ({ describe: async () => ({ hasControl: true }), state: async () => 'Enabled' }),
+    worker: async () => ({ state: async () => 'Enabled' }),
     queue: async () => ({ send: async () => {}, depth: async () => 0 }),
   };
   const printed: string[] = [];

@@ -36,9 +36,9 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   const app = new Hono();
   const open = async (command: 'retry' | 'park') =>
     openControl(await openEventServices((await connect()).deployment, clock), command);
-  async function openMessages(command: MessageCommand): Promise<EventServices> {
+  async function openMessages(): Promise<EventServices> {
     const services = await openEventServices((await connect()).deployment, clock);
-    await requireMessageControl(services, command);
+    await requireMessageControl(services);
     return services;
   }
 
@@ -56,14 +56,14 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   for (const command of ['retry', 'park'] as const) {
     app.get(`/waiting-messages/${command}`, async (c) => {
       const { messageStatus: _, ...filter } = filterOf(c.req.query());
-      const selected = await selectOfFailed(command, await openMessages(command), filter);
+      const selected = await selectOfFailed(command, await openMessages(), filter);
       return c.json<WaitingMessages>({ ...selected, commands: commandsFor(filter, 'messages') });
     });
   }
   app.post('/retry', async (c) => {
     const { keys, queue } = await parseBody(RETRY, c.req);
     if (queue !== undefined)
-      return c.json(await actOnMessages('retry', await openMessages('retry'), keys, createRetryMessage));
+      return c.json(await actOnMessages('retry', await openMessages(), keys, createRetryMessage));
     const services = await open('retry');
     return c.json(await actOnEach(services, keys, createRetry(services, createPace(clock, DEFAULT_RATE))));
   });
@@ -72,7 +72,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
     requireAuditInfo(decision);
     if (queue !== undefined) {
       const createAction = (services: EventServices) => createParkMessage(services, decision);
-      return c.json(await actOnMessages('park', await openMessages('park'), keys, createAction));
+      return c.json(await actOnMessages('park', await openMessages(), keys, createAction));
     }
     const services = await open('park');
     return c.json(await actOnEach(services, keys, createPark(services, decision)));

@@ -18,16 +18,6 @@ type Deps = Omit<RunDeps, 'access'>;
 export async function* selfTest(deps: Deps, target: DeploymentTarget): AsyncIterable<readonly Finding[]> {
   const { deployment, interruption } = deps;
   const access = await openSelfTestAccess(target);
-  if (access === undefined) {
-    yield [
-      fail(
-        'self-test',
-        'this deployment runs an earlier release, which has none. Nothing was sent. Upgrade and deploy first.',
-      ),
-    ];
-    return;
-  }
-
   if (access.tables === undefined) yield [warn('your tables', "not checked: the stack's metadata does not list them")];
 
   // The regular checks have already printed these findings. Here they only decide whether to send events.

@@ -26,7 +26,7 @@ export async function checkHistoryStart(
   firstAt: EpochMs | undefined,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<boolean> {
-  // The operator policy of an earlier release does not allow describing the history table.
+  // An operator's own policy may not allow describing the history table.
   const span = await (await services.deployment.inspection()).historySpan().catch(unavailable);
   if (span === undefined) {
     terminal.note(`The start of history is unknown, so older events may be missing. History also ${LACKS}`);

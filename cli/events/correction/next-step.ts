@@ -51,7 +51,6 @@ export function createNextStep(services: HistoryServices, filter: EventFilter, r
       hasOtherProblem ||= skip !== undefined && skip.isExpected !== true;
     },
     async conclude({ queued, isTrial, isComplete, isHistoryBehind }, terminal) {
-      // A script may wait for the words `0 unfinished` of the summary, so a next step must not contain them.
       const repeat = isTrial
         ? 'check the data. Then repeat this command without --limit until nothing is unfinished.'
         : 'repeat this command until nothing is unfinished.';

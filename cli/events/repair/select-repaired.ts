@@ -17,7 +17,6 @@ import type { Candidate, Skip } from '../shared/bulk.ts';
 import { skipOfStep } from '../shared/select-applied.ts';
 import { eventOf, type Repairable } from './repair.ts';
 import { describeProgress, readProgress } from './repair-progress.ts';
-import { canStopRepairs } from './stop-repair.ts';
 
 const RAN_STEP: Skip = {
   why: 'not checked, because the earlier repair ran a step, but did not commit. Check what those steps did',
@@ -41,7 +40,7 @@ export async function isSettled(
   const name = repairNameOf(source) ?? '';
   // The switch is read before the rows, so that a repair which is claimed later finds it.
   const stop = await (await services.deployment.sequences()).readRepairStop(name);
-  const isStopped = stop !== undefined && (await canStopRepairs(services));
+  const isStopped = stop !== undefined;
   const progress = await readProgress(services, [source], true);
   const { running, possiblyApplied, waiting, parked } = progress;
   const { tenant } = splitTenant(source);

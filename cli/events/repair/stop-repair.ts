@@ -11,7 +11,6 @@ import { hasTenants } from '../../base/known-source.ts';
 import { plural, printable } from '../../base/printable.ts';
 import { type SourceFilter, sourceFlags } from '../../base/source-filter.ts';
 import { suggest } from '../../base/suggest.ts';
-import { requireControl } from '../../pause/require-control.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { repairSourcesOf } from '../../records/find-repairs.ts';
 import { asJsonLine } from '../../records/report.ts';
@@ -21,13 +20,6 @@ import { deployedSources } from '../../toolkit/deployed-sources.ts';
 import type { BulkOptions } from '../shared/bulk.ts';
 import { openHistory } from '../shared/command-parts.ts';
 import { describeProgress, readProgress } from './repair-progress.ts';
-
-/** The worker protocol from which the worker reads the switch. */
-const SWITCH_PROTOCOL = 2;
-
-/** Whether the deployed worker obeys the switch. */
-export const canStopRepairs = async ({ deployment }: HistoryServices): Promise<boolean> =>
-  (await (await deployment.worker()).describe(SWITCH_PROTOCOL)).hasControl;
 
 /** @throws UserError if the repair is stopped. */
 export async function requireNotStopped({ deployment }: HistoryServices, name: string): Promise<void> {
@@ -62,7 +54,6 @@ export async function stopRepair(
 ): Promise<void> {
   const { terminal, clock } = context;
   const services = await openHistory(options, context);
-  await requireControl(services.deployment, 'events repair --stop', SWITCH_PROTOCOL);
   await requireKnown(services, name);
   await (await services.deployment.sequences()).stopRepair(name, {
     by: context.operatorName(),

@@ -21,7 +21,6 @@ import { epochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { withExpiry } from '../../../lambda/extensions/history/records/history-record.ts';
 import type { ActionResult } from '../../base/views.ts';
-import { requireControl } from '../../pause/require-control.ts';
 import { type EventServices, type HistoryServices, requireHistory } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
 import type { AuditInfo } from '../../toolkit/confirm.ts';
@@ -30,14 +29,13 @@ import { obstacleOf } from './select-waiting.ts';
 /** Retries or parks one event. The result has the reason if the event was skipped. */
 export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
 
-/** @throws UserError without history, or for a stack that an earlier release deployed. */
+/** @throws UserError without history. */
 export async function openControl(services: EventServices, command: 'retry' | 'park'): Promise<HistoryServices> {
   if (services.history === undefined) {
     throw new UserError(
       `events ${command} needs event history. Set \`history: true\` on the construct and deploy; it then works for events that fail afterwards. Nothing was changed.`,
     );
   }
-  await requireControl(services.deployment, `events ${command}`);
   return requireHistory(services);
 }
 

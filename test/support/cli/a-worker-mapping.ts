@@ -4,7 +4,6 @@ import {
   ListEventSourceMappingsCommand,
   UpdateEventSourceMappingCommand,
 } from '@aws-sdk/client-lambda';
-import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { sdkError } from '../protocol.ts';
 
 const SETTLES_TO: Readonly<Record<string, string>> = {
@@ -21,13 +20,11 @@ export function aWorkerMapping() {
   let reads = 0;
   const mapping = {
     state: 'Enabled',
-    variables: { [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version) } as Record<string, string>,
     lambda: { send } as Pick<LambdaClient, 'send'>,
   };
   async function send(command: object): Promise<object> {
     const settled = SETTLES_TO[mapping.state];
-    if (command instanceof GetFunctionConfigurationCommand)
-      return { Timeout: 120, Environment: { Variables: mapping.variables } };
+    if (command instanceof GetFunctionConfigurationCommand) return { Timeout: 120 };
     if (command instanceof ListEventSourceMappingsCommand) {
       reads = settled === undefined ? 0 : reads + 1;
       if (settled !== undefined && reads > 3) mapping.state = settled;

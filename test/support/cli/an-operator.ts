@@ -55,7 +55,6 @@ export function anOperator(changes: Partial<Context> & { readonly stdin?: string
     writeNewFile: refuse('writeNewFile'),
     openDryRunner: refuse('openDryRunner'),
     openDeployment: refuse('openDeployment'),
-    openSecrets: refuse('openSecrets'),
     operatorName: () => 'robin',
     apiKey: () => undefined,
     openResendLog: () => {

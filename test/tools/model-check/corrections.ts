@@ -163,7 +163,6 @@ const stopAndUndo: Role = operator('stop and undo', async (context) => {
     deployment: {
       ...deployment,
       sequences: async () => ({ readRepairStop: async () => stop, ...registry }),
-      worker: async () => ({ describe: async () => ({ hasControl: true }) }),
     },
   } as unknown as HistoryServices;
   if (!(await isSettled(services, OLD, { note: () => {} }))) return;

@@ -3,7 +3,7 @@ import type { Sources } from '../../../lambda/authoring/define-sources.ts';
 import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { defineSources, stripe, twilio } from '../../../lambda/oncehook.ts';
-import { anOperator, postTo } from '../../support/cli/an-operator.ts';
+import { postTo } from '../../support/cli/an-operator.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { sources } from '../../support/three-sources.ts';
 import { type AProvider, aProvider } from './reconcile/a-provider.ts';
@@ -94,33 +94,4 @@ it('a source snapshot is ASCII, omits URL credentials, and is ignored if its ver
   expect(decodeSource(snapshot)?.rules.has('reçu')).toBe(true);
   expect(decodeSource(snapshot.replace('"v":2', '"v":1'))?.rules.has('reçu')).toBe(true);
   expect(decodeSource(snapshot.replace('"v":2', '"v":3'))).toBeUndefined();
-});
-
-describe('deprecated flags', () => {
-  const state = { apiUrl: 'http://127.0.0.1:3000' };
-
-  it.each([
-    [['x'], { kind: 'region', region: undefined }],
-    [['x', '--region', 'eu-north-1'], { kind: 'region', region: 'eu-north-1' }],
-    [['arn:aws:secretsmanager:eu-west-1:1:secret:x'], { kind: 'region', region: 'eu-west-1' }],
-    [['x', '--local'], { kind: 'local', state }],
-  ])('--secret-id %j opens that secret directly, without looking up a stack', async (args, account) => {
-    const opened: unknown[] = [];
-    const operator = anOperator({
-      loadSources,
-      stdin: SECRET,
-      readLocalState: () => state as never,
-      async openSecrets(...given) {
-        opened.push(...given);
-        return scene.secrets;
-      },
-    });
-
-    expect(await operator.run('secret', 'set', 'stripe', '--secret-id', ...args)).toBe(0);
-    expect([opened, scene.secrets.writes]).toEqual([[account, args[0]], 1]);
-  });
-
-  it.each(['--local', '--secret-id x'])('%s conflicts with --stack', async (flag) => {
-    expect((await run(`secret show stripe ${flag}`)).noted).toEqual([expect.stringContaining('cannot be used with')]);
-  });
 });

@@ -99,7 +99,7 @@ describe("hmac({ id: 'delivery' })", () => {
   });
 });
 
-it("testReceiver's clock and IDs for dropbox() are those of 0.4.0", async () => {
+it("testReceiver's clock stands still, so equal deliveries of dropbox() are duplicates", async () => {
   const sources = defineSources({ shop: { provider: dropbox(), on } });
   await using receiver = await testReceiver({ sources, now: new Date(1_800_000_000_000) });
 

@@ -46,7 +46,7 @@ const deployment = {
   history: async () =>
     createOperatorHistory({ client, table: HISTORY_CONFIG.table, isLocal: false }, createMemoryBodies().objects),
   historyQueue: async () => ({ depth: async () => 0 }),
-  worker: async () => ({ describe: async () => ({ hasControl: true }), state: async () => 'Enabled' }),
+  worker: async () => ({ state: async () => 'Enabled' }),
   queue: async () => ({ send: async () => void ++sent }),
 };
 // Time stands still, because a search reads a page again if it has waited, as it can on a busy machine.

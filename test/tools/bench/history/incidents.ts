@@ -108,7 +108,7 @@ async function count(store: Store, line: string, lines: number) {
     inbox: async () => createOperatorInbox(at(TABLES.inbox)),
     history: async () => createOperatorHistory(at(HISTORY_CONFIG.table), createMemoryBodies().objects),
     historyQueue: async () => ({ depth: () => request().then(() => 0) }),
-    worker: async () => ({ describe: async () => ({ hasControl: true }), state: async () => 'Enabled' }),
+    worker: async () => ({ state: async () => 'Enabled' }),
     queue: async () => ({ send: request }),
   };
   const printed: string[] = [];

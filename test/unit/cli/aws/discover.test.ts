@@ -10,17 +10,24 @@ import { closeServer, LOOPBACK, listenOnLoopback } from '../../../../packages/lo
 
 const CREATED = '2026-03-01T08:00:00Z';
 
-/** The first release has no namespace output, and its operator policy allows only DescribeStacks. */
-const OUTPUTS = Object.values(PARTS)
-  .filter(([id]) => id !== 'MetricNamespace')
-  .map(([id]) => (id === 'WebhookUrl' ? ['WebhookUrlStripeEu', 'https://api.test/webhooks/stripe-eu'] : [id, id]));
+const OUTPUTS = [
+  ...Object.values(PARTS).map(([id]) =>
+    id === 'WebhookUrl' ? ['WebhookUrlStripeEu', 'https://api.test/webhooks/stripe-eu'] : [id, id],
+  ),
+  ['FunctionNames', 'receive=Receive,work=Work'],
+];
 
-let stack: { readonly outputs: typeof OUTPUTS; readonly metadata?: object };
+const open = () => openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
+
+let stack: { readonly outputs: typeof OUTPUTS; readonly metadata?: object; readonly worker?: object };
 
 beforeEach(async () => {
   stack = { outputs: OUTPUTS };
   const server = createServer(async (request, response) => {
-    if (new URLSearchParams(await text(request)).get('Action') === 'DescribeStacks') {
+    if (request.url?.endsWith('/functions/Work/configuration')) {
+      if (stack.worker === undefined) response.writeHead(403, { 'x-amzn-errortype': 'AccessDeniedException' });
+      response.end(JSON.stringify({ Environment: stack.worker }));
+    } else if (new URLSearchParams(await text(request)).get('Action') === 'DescribeStacks') {
       const outputs = stack.outputs
         .map(([id, value]) => `<member><OutputKey>${id}</OutputKey><OutputValue>${value}</OutputValue></member>`)
         .join('');
@@ -31,7 +38,7 @@ beforeEach(async () => {
       response.end(`<Response><GetTemplateSummaryResult>${metadata}</GetTemplateSummaryResult></Response>`);
     } else response.writeHead(403).end('<ErrorResponse><Error><Code>AccessDenied</Code></Error></ErrorResponse>');
   });
-  vi.stubEnv('AWS_ENDPOINT_URL_CLOUDFORMATION', `http://${LOOPBACK}:${await listenOnLoopback(server, 0)}`);
+  vi.stubEnv('AWS_ENDPOINT_URL', `http://${LOOPBACK}:${await listenOnLoopback(server, 0)}`);
   vi.stubEnv('AWS_PROFILE', undefined);
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'TEST');
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'test');
@@ -42,13 +49,44 @@ beforeEach(async () => {
   };
 });
 
-it("opens a stack that the first release deployed, using only the stack's outputs", async () => {
-  const deployment = await openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
+const withProtocol = (protocol?: string) => ({
+  outputs: OUTPUTS,
+  worker: { Variables: { ONCEHOOK_WORKER_PROTOCOL: protocol } },
+});
+
+it.each([
+  ['protocol 2', withProtocol('2')],
+  ['no protocol', withProtocol()],
+  [
+    "the first release's outputs",
+    { outputs: OUTPUTS.filter(([id]) => id !== 'FunctionNames' && id !== 'MetricNamespace') },
+  ],
+])('refuses a stack with %s, and says what to deploy', async (_title, old) => {
+  stack = old;
+
+  await expect(open()).rejects.toThrow('Stack "Oncehook-dev" is too old for this CLI. Deploy Oncehook 0.23.1');
+});
+
+it.each([
+  ['protocol 3', withProtocol('3')],
+  [
+    'variables that Lambda cannot decrypt',
+    { outputs: OUTPUTS, worker: { Error: { ErrorCode: 'AccessDeniedException' } } },
+  ],
+])('opens a stack with %s', async (_title, current) => {
+  stack = current;
+
+  expect((await open()).sourceNames).toEqual(['stripe-eu']);
+});
+
+it('opens a stack for an operator who may read only its outputs', async () => {
+  const deployment = await open();
 
   expect(deployment).toMatchObject({
     sourceNames: ['stripe-eu'],
     sourcesWithTenants: [],
-    metricNamespace: 'Oncehook',
+    whyUnchecked: expect.stringContaining('Access denied: lambda:GetFunctionConfiguration'),
+    metricNamespace: 'MetricNamespace',
     createdAt: Date.parse(CREATED),
   });
   expect(await deployedSources(deployment)).toBeUndefined();
@@ -63,7 +101,7 @@ it('reads the sources that have tenants from their own output and snapshots', as
     metadata: { OncehookSources: [first], OncehookSourcesWithTenants: [second] },
   };
 
-  const deployment = await openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
+  const deployment = await open();
 
   expect(deployment.sourcesWithTenants).toEqual(['shop']);
   expect([...((await deployment.sources())?.keys() ?? [])]).toEqual(['stripe-eu', 'shop']);
@@ -75,7 +113,7 @@ it('readSources sees a deployment that followed the first read', async () => {
     stack = { outputs: OUTPUTS, metadata: { OncehookSources: [...sources.values()].map(encodeSource) } };
   };
   deploy('2099-01-01T00:00:00Z');
-  const deployment = await openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
+  const deployment = await open();
   await deployment.readSources();
 
   deploy(CREATED);

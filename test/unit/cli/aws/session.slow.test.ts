@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openDeployment, openSecrets } from '../../../../cli/aws/deployment.ts';
+import { openDeployment } from '../../../../cli/aws/deployment.ts';
 import { PARTS } from '../../../../cli/aws/resources.ts';
 import { openSession } from '../../../../cli/aws/session.ts';
 import { anOperator } from '../../../support/cli/an-operator.ts';
@@ -22,8 +22,8 @@ const CONFIG = `[default]\nregion=eu-central-1\n${keys('DEFAULT')}
 [profile mfa]\nrole_arn=arn:aws:iam::111122223333:role/ops\nsource_profile=keys\nmfa_serial=device-7`;
 const ENV_KEYS = { AWS_ACCESS_KEY_ID: 'ENV', AWS_SECRET_ACCESS_KEY: 'test' };
 
-const OUTPUTS = Object.values(PARTS).map(
-  ([id]) => `<member><OutputKey>${id}</OutputKey><OutputValue>a/stripe</OutputValue></member>`,
+const OUTPUTS = [...Object.values(PARTS).map(([id]) => [id, 'a/stripe']), ['FunctionNames', 'work=Work']].map(
+  ([id, value]) => `<member><OutputKey>${id}</OutputKey><OutputValue>${value}</OutputValue></member>`,
 );
 const RESULTS: Readonly<Record<string, string>> = {
   DescribeStacks: `<Stacks><member><StackId>arn:aws:cloudformation:r:111122223333:stack/Shop/1</StackId><Outputs>${OUTPUTS.join('')}</Outputs></member></Stacks>`,
@@ -77,7 +77,6 @@ async function run(flags = '', input: { typed?: string } = {}, command = 'outbox
   const operator: ReturnType<typeof anOperator> = anOperator({
     ...input,
     openDeployment,
-    openSecrets,
     openSession: (options) => openSession(options, { project: home, home, terminal: operator.context.terminal }),
   });
   const code = await operator.run(...`${command} ${flags}`.trim().split(' '));
@@ -112,13 +111,6 @@ describe('the AWS profile and Region', () => {
   it.each(['cdk.json', '.cdk.json'])('are read from %s, and printed with the account ID', async (file) => {
     writeFileSync(join(home, file), '{"profile":"keys"}');
     expect((await run()).notes).toContain('Using stack Shop (account 111122223333, eu-west-1, profile keys)');
-  });
-
-  it('also apply to a secret that is opened with --secret-id', async () => {
-    expect(await run('--profile keys', {}, 'secret show stripe --secret-id old')).toMatchObject({
-      signed: ['KEYS eu-west-1'],
-      notes: expect.stringContaining('Using secret old (eu-west-1, profile keys)'),
-    });
   });
 
   it.each([

@@ -272,18 +272,6 @@ describe('the discard of a parked message', () => {
 
     expect([codes, queues.messages(DLQ).length]).toEqual([[2], 1]);
   });
-
-  it('only deletes the dead letter on a stack of an earlier release, and says so', async () => {
-    const { dlq, deployment, state, queues } = await aParkedReceipt();
-    const worker = await deployment.worker();
-    const describe = async (protocol = 1) => ({ hasControl: protocol < 2, timeout: seconds(30) });
-    Object.assign(deployment, { worker: async () => ({ ...worker, describe }) });
-
-    const { code, notes } = await dlq(DISCARD);
-
-    expect([code, await state(), queues.messages(DLQ)]).toEqual([0, 'parked', []]);
-    expect(notes).toMatch(/earlier release, so any copies that wait in the queue were not stopped/);
-  });
 });
 
 it.each([

@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../../cli/doctor/check.ts';
 import { createTelemetry } from '../../../../lambda/adapters/telemetry/telemetry.ts';
-import { WORKER_PROTOCOL } from '../../../../lambda/contract.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
 import { defineSources, github, hmac, stripe } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
@@ -128,17 +127,6 @@ describe('doctor', () => {
       verdict: 'ok',
       detail: expect.stringMatching(/\(stripe: 1, woo: 1\).*dashboard$/),
     });
-  });
-
-  it('does not vouch for the signatures or rejections of an earlier release, and prints the query', async () => {
-    const h = await aDeployment();
-    h.mapping.variables = { [WORKER_PROTOCOL.variable]: '2' };
-    await h.fromShop('shop-b', 'another secret');
-
-    expect((await h.doctor('--no-probes')).filter(({ check }) => /^(signatures|rejected)/.test(check))).toMatchObject([
-      { check: 'signatures of woo', verdict: 'skip' },
-      { check: 'rejected deliveries', verdict: 'skip', detail: expect.stringContaining('stats count(*)') },
-    ]);
   });
 
   it('warns about a source that ignored every event, from the second one until it processes one', async () => {

@@ -249,21 +249,6 @@ it('doctor warns about events that were processed with warnings', async () => {
   expect(operator.printed).toContainEqual(expect.stringMatching(/^warn {2}event warnings: .*stripe: 3.*events show/));
 });
 
-it('doctor skips the checks whose metrics an earlier release does not report', async () => {
-  const scene = await anOperatorOfADeployment();
-  const worker = await scene.deployment.worker();
-  scene.deployment.worker = async () => ({ ...worker, describe: async () => ({ hasControl: false, timeout: MINUTE }) });
-  const operator = scene.operate();
-
-  await operator.run('doctor', '--no-probes');
-
-  expect(operator.printed.filter((line) => line.startsWith('skip')).map((line) => line.split(':')[0])).toEqual([
-    'skip  wrong signatures',
-    'skip  ignored events',
-    'skip  event warnings',
-  ]);
-});
-
 it('stats says "at least" when the index has more entries than were read', async () => {
   const h = await createTestSystem({ isOff: true });
   for (let n = 0; n < 20; n += 1) await h.deliver(`e${n}`, 'failing');

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import type { Account } from '../../../../cli/aws/deployment-target.ts';
+import type { DeploymentTarget } from '../../../../cli/aws/deployment-target.ts';
 import { createTargetInspection } from '../../../../cli/aws/target-inspection.ts';
 import type { TargetsOutput } from '../../../../lambda/contract.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../../../packages/local/base/loopback-server.ts';
@@ -22,7 +22,7 @@ async function doctor(target: TargetsOutput[string], body: Readonly<Record<strin
   onTestFinished(() => closeServer(server));
   const config = { endpoint, region: 'eu-central-1', credentials: { accessKeyId: 'test', secretAccessKey: 'test' } };
   const session = { region: config.region, profile: undefined, clientConfig: () => config };
-  const account: Account = { kind: 'region', region: config.region, session };
+  const account: DeploymentTarget = { kind: 'stack', stack: 'Test', region: config.region, session };
   const { deployment, operate } = await anOperatorOfADeployment();
   const targets = async () => createTargetInspection(account, { orders: target });
   const operator = operate({ openDeployment: async () => ({ ...deployment, accountId: '111122223333', targets }) });

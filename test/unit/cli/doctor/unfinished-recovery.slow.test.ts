@@ -158,7 +158,7 @@ describe("doctor's check for events to backfill", () => {
     expect(await findings(h)).toEqual([expect.stringMatching(/^ok .*among the newest 1000/)]);
   });
 
-  it('is skipped for an earlier release, which does not list its handlers', async () => {
+  it('is skipped if the deployed sources are unavailable', async () => {
     const [h, scene] = [await createTestSystem(), await anOperatorOfADeployment()];
     await h.deliver('e1', 'unwanted');
     scene.deployment.history = h.deployment.history;
@@ -200,7 +200,7 @@ describe("doctor's check for a secret without a source", () => {
     expect(await doctor(scene)).toEqual({ code: 0, lines: [] });
   });
 
-  it("compares with an earlier release's URLs, not with the local application", async () => {
+  it("compares with the stack's URLs if its sources are unavailable, not with the local application", async () => {
     const scene = await anOperatorOfADeployment();
     const loadSources = async () => defineSources({ stripe: { provider: stripe(), on } });
 

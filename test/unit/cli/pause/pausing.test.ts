@@ -85,24 +85,6 @@ describe('oncehook pause', () => {
     expect((await stack.run('events retry --all --yes')).notes).toContain('The worker is paused');
   });
 
-  it.each([PAUSE, 'resume'])(
-    'and resume reject a stack that an earlier release deployed (command: %s)',
-    async (line) => {
-      const stack = await anOutage();
-      stack.mapping.variables = {};
-
-      expect(await stack.run(line)).toMatchObject({ code: 1, notes: expect.stringContaining('earlier release') });
-      expect([stack.mapping.state, await noteOf(stack)]).toEqual(['Enabled', undefined]);
-    },
-  );
-
-  it('works on a stack of release 0.4.0, whose worker protocol is 1', async () => {
-    const stack = await anOutage();
-    stack.mapping.variables = { ONCEHOOK_WORKER_PROTOCOL: '1' };
-
-    expect((await stack.run(PAUSE)).code).toBe(0);
-  });
-
   it.each([
     ['applied if it succeeds', undefined, 'processed'],
     ['parked if it fails', new Error('still down'), 'parked'],

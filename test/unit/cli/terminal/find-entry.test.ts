@@ -66,7 +66,7 @@ it('a truncated manifest causes a one-line error', () => {
 
   expect(() => findEntry(project)).toThrow(
     expect.objectContaining({
-      name: 'Refusal',
+      name: 'UserError',
       message: expect.stringMatching(/^Cannot read \S*manifest\.json: .*$/),
     }),
   );

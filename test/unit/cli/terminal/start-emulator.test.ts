@@ -31,7 +31,7 @@ describe('start, in a project without oncehook-local,', () => {
     writeFileSync(join(project, 'package.json'), '{"dependencies":');
 
     await expect(startEmulator(project, [], installed())).rejects.toThrow(
-      expect.objectContaining({ name: 'Refusal', message: expect.stringMatching(/Cannot read .*package\.json: /) }),
+      expect.objectContaining({ name: 'UserError', message: expect.stringMatching(/Cannot read .*package\.json: /) }),
     );
   });
 });

@@ -146,7 +146,7 @@ describe("the provider's legacy signature headers on a forwarded request", () =>
   });
 });
 
-describe('a proxy that passes on only the headers that 0.2.0 sent', () => {
+describe('a proxy that passes on only a fixed list of headers', () => {
   it.each<[string, AnyPreset, 'standard-webhooks'?]>([
     ['x-hub-signature x-github-enterprise-host x-github-enterprise-version', github()],
     ['x-square-signature square-subscription-id square-version', square()],

@@ -236,7 +236,10 @@ describe('a scheduled reconciliation fails', () => {
     api.interfere = () => undefined;
     await run();
 
-    expect(failed).toMatchObject({ name: 'Refusal', message: expect.stringContaining('stripe was not reconciled: ') });
+    expect(failed).toMatchObject({
+      name: 'UserError',
+      message: expect.stringContaining('stripe was not reconciled: '),
+    });
     expect(String(failed)).toContain(message);
     expect(String(failed)).not.toMatch(/rk_test|\n/);
     expect(written).toEqual([expect.stringContaining('"Missing":1')]);

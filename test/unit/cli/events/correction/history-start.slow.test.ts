@@ -188,7 +188,7 @@ describe('the time before history began', () => {
     expect([code, printed]).toEqual([0, ['ledger waiting  repair queued']]);
   });
 
-  it("is unknown under an earlier release's policy, and the command continues", async () => {
+  it('is unknown if the policy does not allow reading it, and the command continues', async () => {
     const h = await aBadRelease();
     h.inspection.historySpan = () => Promise.reject(new UserError('Access denied: dynamodb:DescribeTable'));
 

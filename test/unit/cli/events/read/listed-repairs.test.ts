@@ -49,7 +49,7 @@ describe("a repair's own time", () => {
     expect([listed.length, [...starts]]).toEqual([3, [Date.parse(receivedAt)]]);
   });
 
-  it('does not stop the period of the events from selecting their repairs, as in release 0.4.0', async () => {
+  it('does not stop the period of the events from selecting their repairs', async () => {
     const h = await aLateRepair();
 
     expect(await h.json(`events list --source ${REPAIRS} --to ${h.lastReceivedAt}`)).toHaveLength(2);

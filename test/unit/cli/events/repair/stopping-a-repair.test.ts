@@ -152,25 +152,14 @@ describe('events repair --stop', () => {
   });
 
   it.each([
-    ['a misspelled name', 'events repair tenfol --stop', '2', 'Known repairs: tenfold.'],
-    ['a stack of release 0.4.0', STOP, '1', 'earlier release'],
-    ['--resume', `${STOP} --resume`, '2', 'cannot be used with'],
-  ])('changes nothing with %s', async (_name, line, protocol, message) => {
+    ['a misspelled name', 'events repair tenfol --stop', 'Known repairs: tenfold.'],
+    ['--resume', `${STOP} --resume`, 'cannot be used with'],
+  ])('changes nothing with %s', async (_name, line, message) => {
     const h = await aBadRelease();
-    h.mapping.variables = { ONCEHOOK_WORKER_PROTOCOL: protocol };
 
     const { code, notes } = await h.run(line);
 
     expect([code, notes, await h.stage.items('sequences')]).toEqual([1, expect.stringContaining(message), []]);
-  });
-
-  it('is not promised by a repair on a stack of release 0.4.0', async () => {
-    const h = await aBadRelease();
-    h.mapping.variables = { ONCEHOOK_WORKER_PROTOCOL: '1' };
-
-    const { code, notes } = await h.run(REPAIR);
-
-    expect([code, notes]).toEqual([0, expect.stringContaining('cannot be stopped')]);
   });
 
   it('is no outage for doctor', async () => {

@@ -183,14 +183,6 @@ describe('events repair --source repair:OLD:SOURCE', () => {
     expect([code, notes, printed]).toEqual([2, expect.stringContaining('events repair tenfold --stop'), []]);
   });
 
-  it('changes nothing after a rollback to a worker that ignores the switch', async () => {
-    const h = await aWrongRepair();
-    await h.run(STOP);
-    h.mapping.variables = { ONCEHOOK_WORKER_PROTOCOL: '1' };
-
-    expect(await h.run(UNDO)).toMatchObject({ code: 2, printed: [] });
-  });
-
   it('changes nothing while a repair is claimed, even if it is stopped', async () => {
     const runs: unknown[] = [];
     const h = await aBadRelease(

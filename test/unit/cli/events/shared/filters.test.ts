@@ -16,7 +16,7 @@ describe('a filter option that is given twice', () => {
    * later.
    */
   const SETTINGS =
-    /^oncehook (start|send|package) |--(entry|template|stack|region|profile|proxy|secret-id|port|limit|max|rate|output|reason|by|api-url|probe|probe-type|schema)$/;
+    /^oncehook (start|send|package) |--(entry|template|stack|region|profile|proxy|port|limit|max|rate|output|reason|by|api-url|probe|probe-type|schema)$/;
   const VALUES: Readonly<Record<string, readonly string[]>> = {
     last: ['1h', '2h'],
     from: ['2026-01-01', '2026-01-02'],

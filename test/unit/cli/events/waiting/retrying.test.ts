@@ -180,11 +180,9 @@ describe.each(['retry', 'park'])('events %s changes nothing', (command) => {
     ['with an ID and --all', 'app e1 --all --yes', /Select the events/],
     ['without confirmation', '--all', /e1 \(paid\).*Add --yes/s],
     ['without history', '--all --yes', /needs event history.*Nothing was changed/],
-    ['on a stack of an earlier release', '--all --yes', /deployed by an earlier release.*Nothing was changed/],
   ])('%s', async (name, args, message) => {
     const stack = await anOutage({ isOff: name === 'without history' });
     await stack.fail(['e1']);
-    if (name.includes('earlier release')) stack.mapping.variables = {};
     const before = [await stack.row('e1'), stack.queues.messages(EVENTS), stack.parked()];
 
     const { code, notes } = await stack.run(`events ${command} ${args}`);
