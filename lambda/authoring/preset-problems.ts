@@ -1,8 +1,8 @@
 /**
- * Finds the parts of a preset that cannot work. Synthesis warns about them, and `send` and `doctor` refuse a scheme that
+ * Finds the parts of a preset that cannot work. Synthesis reports them, and `send` and `doctor` refuse a scheme that
  * has one. Nothing throws at import, because that would stop the receiver's other sources.
  */
-import { headerNamesIn, identifyingPartsOf } from '../providers/engine/header-case.ts';
+import { headerCaseProblems, headerNamesIn, identifyingPartsOf } from '../providers/engine/header-case.ts';
 import { parseHeaderName } from '../providers/engine/location.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { SignatureScheme } from '../providers/engine/scheme.ts';
@@ -48,12 +48,15 @@ function signatureProblems({ header, field, format, signed, idHeader, timestamp 
   ]);
 }
 
-/** Explains why a URL check would never be answered. Synthesis fails for it. */
-export function whyUnanswerable({ name, provider: { handshake = [] } }: Source): readonly string[] {
-  return handshake.flatMap((check) =>
+/** The problems for which synthesis fails: a header name that matches nothing, and a URL check that is never answered. */
+export function fatalPresetProblems({ name, provider }: Source): readonly string[] {
+  const unanswerable = (provider.handshake ?? []).flatMap((check) =>
     check.kind === 'echo-header' && !check.header.includes('challenge')
-      ? `source ${JSON.stringify(name)}: the URL check cannot echo ${check.header}. The header's name must contain "challenge", so that no credential is revealed`
+      ? `the URL check cannot echo ${check.header}. The header's name must contain "challenge", so that no credential is revealed`
       : [],
+  );
+  return [...headerCaseProblems(provider), ...unanswerable].map(
+    (problem) => `source ${JSON.stringify(name)}: ${problem}`,
   );
 }
 

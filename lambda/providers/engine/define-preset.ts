@@ -29,8 +29,8 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
  * Defines a preset for a provider that `hmac()` cannot describe. `body` defaults to `json` and `successStatus` to 200.
  * Handlers see `content-type`, `user-agent`, `headers` and `retryHeaders`. The result is deeply frozen.
  *
- * Write header names in lower case. `defineSources` converts capitals, and refuses them where that could change a deployed
- * source's events. Synthesis warns about a preset that cannot work.
+ * Write header names in lower case. `defineSources` converts capitals, except where that could change a deployed
+ * source's events. Synthesis fails for those names, and warns about a preset that cannot work.
  */
 export function definePreset<AScheme extends Scheme | CodeScheme>(
   particulars: Particulars<AScheme>,

@@ -3,7 +3,7 @@
  *
  * A name with capitals matches no header. A deployed preset that can receive events all the same has identified them
  * without that header, for example by their body hash. Reading the header would give a retry another ID or `alsoOnce`
- * name than its first delivery, and apply it twice. So such names are not converted, and `defineSources` refuses them.
+ * name than its first delivery, and apply it twice. So such names are not converted, and synthesis refuses them.
  */
 import { AUTHENTICATING } from './location.ts';
 import type { AnyPreset } from './preset.ts';

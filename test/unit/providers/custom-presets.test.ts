@@ -35,7 +35,13 @@ async function deliver(provider: AnyPreset, headers: Record<string, string>, bod
   return { statusCode, event: seen[0], rejection: receiver.rejections[0], outcome: receiver.outcomes[0] };
 }
 
-const define = (provider: AnyPreset) => defineSources({ shop: { provider, on } });
+const describeWith = (provider: AnyPreset) => describeEntry({ sources: defineSources({ shop: { provider, on } }) });
+
+/** Why synthesis fails for the preset. */
+function refusalOf(provider: AnyPreset): string {
+  const described = describeWith(provider);
+  return 'problem' in described ? described.problem : '';
+}
 
 const problemsOf = (provider: AnyPreset, more: object = {}) =>
   describeSources(defineSources({ shop: { provider, on, ...more } }))[0]?.presetProblems ?? [];
@@ -126,7 +132,7 @@ describe('a capitalized header name', () => {
     ['X-Shop', { headers: ['X-Shop', 'x-id'] }, { headers: ['x-id'] }, { headers: { 'x-id': 'h1' } }],
     ['X-Time', { retryHeaders: { 'X-Time': null } }, { retryHeaders: {} }, { headers: {} }],
   ])('refuses %s in %j, and removing that entry keeps the event', async (name, capitalized, removed, expected) => {
-    expect(() => define(aCustomPreset(capitalized))).toThrow(
+    expect(refusalOf(aCustomPreset(capitalized))).toMatch(
       new RegExp(`source "shop": no header matches ${name},.*remove each entry`),
     );
 
@@ -161,8 +167,8 @@ describe('a capitalized header name', () => {
   ])('is refused in a copy that gives an unusable preset %s', (_part, unusable, changes) => {
     const copy = { ...aCustomPreset({ id: inHeaders.id, ...unusable }), ...changes };
 
-    expect(() => define(copy)).toThrow('no header matches X-Id,');
-    expect(() => define(aCustomPreset(copy))).toThrow('no header matches X-Id,');
+    expect(refusalOf(copy)).toMatch('no header matches X-Id,');
+    expect(refusalOf(aCustomPreset(copy))).toMatch('no header matches X-Id,');
   });
 
   it('lets the id function see a header that a copy of the preset lists in lower case', async () => {
@@ -175,13 +181,13 @@ describe('a capitalized header name', () => {
   it('is refused in headers if a verifier may compare that header with the secret', () => {
     const scheme = { kind: 'code', requires: ['X-Token'], secret: TOKEN.secret, verify } as const;
 
-    expect(() => define(aCustomPreset({ scheme, headers: ['X-Token'] }))).toThrow('no header matches X-Token,');
+    expect(refusalOf(aCustomPreset({ scheme, headers: ['X-Token'] }))).toMatch('no header matches X-Token,');
   });
 
   it('is refused in headers if it names a credential', () => {
     const provider = aCustomPreset({ scheme: { ...TOKEN, header: 'X-Token' }, headers: ['X-Token', 'Cookie'] });
 
-    expect(() => define(provider)).toThrow('no header matches X-Token, Cookie,');
+    expect(refusalOf(provider)).toMatch('no header matches X-Token, Cookie,');
   });
 
   it.each<Partial<AnyPreset>>([
@@ -192,7 +198,7 @@ describe('a capitalized header name', () => {
     { tagHeaders: ['X-A'] },
     { retryHeaders: { 'X-A': null } },
   ])('is refused in a copy of a built-in preset with %j', (changes) => {
-    expect(() => define({ ...stripe(), ...changes })).toThrow('no header matches X-A,');
+    expect(refusalOf({ ...stripe(), ...changes })).toMatch('no header matches X-A,');
   });
 });
 
@@ -218,7 +224,6 @@ it('definePreset throws for an invalid tagPattern, before any event is recorded'
 
 describe('a URL check that echoes a header', () => {
   const echoing = (header: string) => [{ kind: 'echo-header', header: header as never, field: 'a' }] as const;
-  const describeWith = (provider: AnyPreset) => describeEntry({ sources: defineSources({ shop: { provider, on } }) });
 
   it('fails synthesis if the name lacks "challenge"', () => {
     expect(describeWith(aCustomPreset({ handshake: echoing('x-nonce') }))).toEqual({
