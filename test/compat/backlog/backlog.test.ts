@@ -7,8 +7,8 @@ import * as api from '../../../lambda/oncehook.ts';
 import { aConsumer, addAmount } from '../../support/flows/a-consumer.ts';
 import { createTestSystem, HISTORY_QUEUE } from '../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
+import { allowRewording } from '../../support/releases/allow-rewording.ts';
 import { decodeDump, readFixture, shapesOf } from '../../support/releases/fixtures.ts';
-import { allowRewording } from '../allow-rewording.ts';
 import { createApplication, REPAIRS, workUntil } from './scenario.ts';
 
 const HOP_MS = 300_000;

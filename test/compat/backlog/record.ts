@@ -9,14 +9,13 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type * as History from '../../support/history/test-system.ts';
 import { encodeDump, FIXTURES } from '../../support/releases/fixtures.ts';
-import { replaceVitest } from '../replace-vitest.ts';
+import { loaderOf } from '../../support/releases/load-release.ts';
 import { createApplication, workUntil } from './scenario.ts';
 
 const [shape, checkout] = process.argv.slice(2);
 assert(shape !== undefined && checkout !== undefined, 'Usage: record.ts SHAPE CHECKOUT');
 
-replaceVitest();
-const load = (path: string) => import(resolve(checkout, path));
+const load = loaderOf(checkout);
 const { createTestSystem, HISTORY_QUEUE }: typeof History = await load('test/support/history/test-system.ts');
 const { EVENTS, DEAD_LETTERS } = await load('test/support/receiver.ts');
 const { encodeSource } = await load('lambda/authoring/source-snapshot.ts');

@@ -13,8 +13,8 @@ import { sourceOf } from '../../support/providers/delivery.ts';
 import { senderOf } from '../../support/providers/sender-of.ts';
 import type * as Support from '../../support/receiver.ts';
 import { FIXTURES } from '../../support/releases/fixtures.ts';
+import { loaderOf } from '../../support/releases/load-release.ts';
 import { CASES, type Case } from './cases.ts';
-import { loaderOf } from './load-release.ts';
 import {
   definitionOf,
   presetOf,

@@ -6,8 +6,8 @@ import * as api from '../../../lambda/oncehook.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 import type { Receiver } from '../../support/receiver.ts';
+import { allowRewording } from '../../support/releases/allow-rewording.ts';
 import { decodeDump, readFixture, shapesOf } from '../../support/releases/fixtures.ts';
-import { allowRewording } from '../allow-rewording.ts';
 import { createReceipts, createRelay, createShops } from './scenario.ts';
 
 /** Restores the tables and the messages. Each message is visible at once, as it is when SQS delivers it early. */

@@ -8,14 +8,13 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { encodeDump, FIXTURES } from '../../support/releases/fixtures.ts';
-import { replaceVitest } from '../replace-vitest.ts';
+import { loaderOf } from '../../support/releases/load-release.ts';
 import { createReceipts, createRelay, createShops, QUEUES, STORED_TABLES } from './scenario.ts';
 
 const [shape, checkout] = process.argv.slice(2);
 assert(shape !== undefined && checkout !== undefined, 'Usage: record.ts SHAPE CHECKOUT');
 
-replaceVitest();
-const load = (path: string) => import(resolve(checkout, path));
+const load = loaderOf(checkout);
 const { createTestSystem } = await load('test/support/history/test-system.ts');
 const { aMailer } = await load('test/support/history/a-mailer.ts');
 

@@ -6,20 +6,19 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { PGlite } from '@electric-sql/pglite';
 import type * as Postgres from '../../../lambda/postgres.ts';
 import type * as History from '../../support/history/test-system.ts';
 import { encodeDump, FIXTURES } from '../../support/releases/fixtures.ts';
-import { replaceVitest } from '../replace-vitest.ts';
+import { loaderOf } from '../../support/releases/load-release.ts';
 import { startApplication } from './route-scenario.ts';
 import { createSqlSender } from './scenario.ts';
 
 const [shape, checkout] = process.argv.slice(2);
 assert(shape !== undefined && checkout !== undefined, 'Usage: record.ts SHAPE CHECKOUT');
 
-replaceVitest();
-const load = (path: string) => import(resolve(checkout, path));
+const load = loaderOf(checkout);
 
 function write(path: string, content: string | Uint8Array): void {
   mkdirSync(dirname(join(FIXTURES, path)), { recursive: true });
