@@ -9,8 +9,6 @@ const FAILURE_KINDS = [
   'no-handler',
   /** A step's record could not be written, so its call may have acted without one. */
   'unrecorded-step',
-  /** A retry was parked for the age of its idempotency key, and the operator was told to check the call. */
-  'late-retry',
   /** The handler was still waiting at the function's time limit, in a step or elsewhere. */
   'timeout-in-step',
   'timeout',

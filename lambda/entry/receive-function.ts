@@ -6,6 +6,7 @@ import { createSigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import { withTimeout } from '../adapters/with-timeout.ts';
+import { withDefaultRetryFor } from '../authoring/retry-for.ts';
 import { ECHO_HEADER } from '../core/self-test.ts';
 import { milliseconds } from '../core/time.ts';
 import type { Environment } from '../environment.ts';
@@ -50,7 +51,7 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
   const history = createHistory(config, parts, 'receive');
   const apply = createApply(config, parts);
   const receive = createReceive({
-    sources,
+    sources: withDefaultRetryFor(sources, config.defaultRetryFor),
     telemetry,
     clock,
     chance: parts.chance,

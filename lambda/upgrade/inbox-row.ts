@@ -21,7 +21,6 @@ const WORDS: readonly (readonly [FailureKind, RegExp])[] = [
   ['erased', /^erased$/],
   ['slot-wait', /^waiting for a slot of the topic's rateLimit$/],
   ['unrecorded-step', /^record a step:/],
-  ['late-retry', /^the retry would start so late/],
   ['timeout-in-step', /^the handler was still waiting in step /],
   ['timeout', /^the handler was still waiting/],
   ['route-busy', /db\.route is busy\.$/],

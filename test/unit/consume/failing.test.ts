@@ -16,13 +16,13 @@ const throwing =
   };
 
 describe('a message that fails', () => {
-  it('is dead-lettered with its reason after five attempts, and its row is parked', async () => {
+  it('is dead-lettered with its reason after 20 hours, and its row is parked', async () => {
     const { put, round, clock, queue, rows } = await aConsumer(throwing(new Error('boom')));
     put({ group: 'acct-1' });
 
     for (let n = 0; n < 5; n += 1) {
       await round();
-      clock.advance(HOUR);
+      clock.advance(5 * HOUR);
     }
 
     expect(queue.waiting).toEqual([]);
@@ -36,14 +36,14 @@ describe('a message that fails', () => {
           topic: 'receipt.requested',
           group: 'acct-1',
           createdAt: toIso(T0),
-          reason: 'max-attempts',
+          reason: 'retry-period-ended',
         },
       },
     ]);
     expect(await rows()).toMatchObject([{ status: 'parked', attempts: 5, failures: 5 }]);
   });
 
-  it('still gets five attempts if one receive had no time for an attempt, and a redrive applies it', async () => {
+  it('does not count a receive that had no time for an attempt, and a redrive applies it', async () => {
     let isBroken = true;
     const { put, round, clock, queue, rows, balance } = await aConsumer(async (message, work) => {
       if (isBroken) throw new Error('boom');
@@ -52,7 +52,7 @@ describe('a message that fails', () => {
     put();
     await round(0);
     for (let n = 0; n < 5; n += 1) {
-      clock.advance(HOUR);
+      clock.advance(5 * HOUR);
       await round();
     }
     expect(queue.deadLetters).toMatchObject([{ by: 'consumer', attributes: { id: ID } }]);

@@ -156,7 +156,7 @@ describe('a hold', () => {
 });
 
 describe('a retry', () => {
-  it('is one attempt, which does not count toward the five', async () => {
+  it('is one attempt, which is not counted', async () => {
     const { put, retry, runFor, runs, row } = await anOutage(false, {});
     put();
     await runFor(2 * MINUTE);
@@ -164,9 +164,6 @@ describe('a retry', () => {
     await retry();
     await runFor(2 * MINUTE);
     expect([runs.length, await row()]).toMatchObject([5, { status: 'failed', attempts: 4 }]);
-    await runFor(10 * MINUTE);
-
-    expect([runs.length, await row()]).toMatchObject([6, { status: 'parked', attempts: 5 }]);
   });
 });
 

@@ -50,7 +50,14 @@ export async function runHandler(
   // `findTwin` does nothing here, because `mustStop` checks both the `alsoOnce` name and the sequences in one
   // transaction before each step.
   const steps = createSteps(
-    { ...deps, retry, checkpoint: invocation.checkpoint, findTwin: async () => undefined, isStale: mustStop },
+    {
+      ...deps,
+      retry,
+      retryFor: rule.retryFor,
+      checkpoint: invocation.checkpoint,
+      findTwin: async () => undefined,
+      isStale: mustStop,
+    },
     claim,
   );
   const unit = createUnitOfWork(claim, invocation, steps, { ...deps, order: attempt.input.order, strictness: rule });

@@ -27,14 +27,6 @@ describe('the description of an entry', () => {
     });
   });
 
-  it("has the retry period of a consumer's published topic", () => {
-    const sources = define({ on: { '*': async () => {} } });
-
-    expect(describeEntry({ sources, consumer: onceConsumer({ a: publish('x') }) })).toMatchObject({
-      retryFor: hours(20),
-    });
-  });
-
   it("leaves a preset's secret fields out of the template", () => {
     const sources = define({ provider: slack() });
 

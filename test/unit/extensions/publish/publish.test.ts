@@ -202,7 +202,7 @@ describe('an outbox message', () => {
   it.each([
     [undefined, 20],
     [hours(2), 2],
-  ])('with retryFor %s is retried for %i hours, and other topics keep their limit', async (retryFor, expected) => {
+  ])('with retryFor %s is retried for %i hours, like the other topics', async (retryFor, expected) => {
     const consumer = onceConsumer({ a: publish('orders'), b: () => Promise.reject(new Error('down')) }, { retryFor });
     const { receiver, send } = await aPublisher(
       async (_event, work) => ['a', 'b'].forEach((topic) => void work.emit(topic, {})),
@@ -216,7 +216,7 @@ describe('an outbox message', () => {
 
     expect(Object.fromEntries(receiver.parked.map(({ type, reason }) => [type, reason]))).toEqual({
       a: 'retry-period-ended',
-      b: retryFor === undefined ? 'max-attempts' : 'retry-period-ended',
+      b: 'retry-period-ended',
     });
     expect((receiver.now.getTime() - start) / hours(1)).toBeCloseTo(expected, 0);
   });

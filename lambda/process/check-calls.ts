@@ -1,0 +1,28 @@
+/** Stops an attempt that could repeat a step's call which has acted. */
+import { quoting } from '../core/failure-kind.ts';
+import { firstOpenCall, outlastsKey } from '../core/inbox/open-calls.ts';
+import { toIso } from '../core/time.ts';
+import type { Attempt } from './store.ts';
+import type { Stop } from './verdict.ts';
+
+/** Ends the message of a park with the error that it replaces. */
+export const lastNoted = ({ claim: { lastError } }: Attempt): string =>
+  lastError === undefined ? '' : `. Last noted: ${lastError.name}: ${lastError.message}`;
+
+/** Parks an event or message whose open call may be older than its idempotency key; see `core/inbox/open-calls.ts`. */
+export function checkKeyAge(attempt: Attempt): Stop | undefined {
+  const { deps, rule, claim } = attempt;
+  const [step, calledAt] = firstOpenCall(claim.openCalls) ?? [];
+  if (calledAt === undefined || !outlastsKey(rule.retryFor, calledAt, deps.clock.now())) return undefined;
+  const message = `step ${step} may have acted since ${toIso(calledAt)}, and the API may have forgotten its idempotency key. Check the API. If the call acted, finish the work by hand and discard this. Otherwise run dlq redrive --process-unconfirmed, which repeats the call`;
+  return { kind: 'park', reason: 'unconfirmed', error: { name: 'Unconfirmed', message }, isUncounted: true };
+}
+
+/** Parks an event or message again if one of its steps has thrown `Permanent`, which may stand for a call that acted. */
+export function checkRefusedStep(attempt: Attempt): Stop | undefined {
+  const { lastError, notes } = attempt.claim;
+  if (notes.awaitsRedrive !== true) return undefined;
+  if (lastError?.name === 'Permanent') return { kind: 'park', reason: 'permanent', error: lastError };
+  const message = `a step threw Permanent, so only a redrive makes its call again. First check whether the call acted${lastNoted(attempt)}`;
+  return { kind: 'park', reason: 'permanent', error: { name: 'Permanent', message, ...quoting(lastError) } };
+}

@@ -1,0 +1,200 @@
+/** A call that may have acted is not repeated once the API may have forgotten its idempotency key. */
+import { describe, expect, it } from 'vitest';
+import { type Handler, hours, type MessageHandler, onceConsumer, RetryLater } from '../../../lambda/oncehook.ts';
+import { aMailer } from '../../support/history/a-mailer.ts';
+
+type Kind = 'event' | 'message';
+
+/** An API that remembers a key for a day. Its first response is lost, and it is then down until `isUp`. */
+async function aPayout(kind: Kind, retryFor = hours(20), step: 'keyed' | 'looked-up' | 'none' = 'keyed') {
+  const api = { isUp: false, payouts: 0, keys: new Map<string, number>(), error: new Error('socket hang up') };
+  async function post(key: string): Promise<void> {
+    if (!api.isUp && api.payouts > 0) throw api.error;
+    if (m.clock.now() - (api.keys.get(key) ?? -Infinity) >= hours(24)) {
+      api.payouts += 1;
+      api.keys.set(key, m.clock.now());
+    }
+    if (!api.isUp) throw api.error;
+  }
+  const alreadyDone = async () => {
+    if (!api.isUp && api.payouts > 0) throw api.error;
+    return api.payouts > 0 ? 'paid' : undefined;
+  };
+  const pay: MessageHandler & Handler = async (_given: unknown, work: Parameters<MessageHandler>[1]) => {
+    if (step === 'none') return post('');
+    await work.step<unknown>('pay', post, step === 'looked-up' ? { alreadyDone } : {});
+  };
+  const m = await aMailer({ consumer: onceConsumer({ receipt: pay }, { retryFor }) });
+  if (kind === 'event') m.release('paying', { on: { paid: pay }, retryFor });
+  const queue = kind === 'event' ? '' : ' --queue outbox';
+  const row = async () =>
+    Object(
+      (await m.stage.items('inbox')).find(({ id }) => id === (kind === 'event' ? 'ledger#e1' : 'outbox:#ledger#e1#1')),
+    );
+  return {
+    ...m,
+    api,
+    row,
+    async passHours(count: number): Promise<void> {
+      for (let n = 0; n < count * 4; n += 1) {
+        m.clock.advance(hours(0.25) - 60_000);
+        await m.pass(1);
+      }
+    },
+    async start(): Promise<void> {
+      await m.pay('e1');
+      await m.consume();
+    },
+    /** Leaves the row as a crash during the first call does. */
+    async crash(): Promise<void> {
+      const { lastError: _, ...rest } = await row();
+      await m.stage.put('inbox', { ...rest, status: 'claimed', failures: 0, leaseUntilMs: m.clock.now() + 10_000 });
+    },
+    redrive: (flags = '') => m.run(`dlq redrive --all --yes${queue}${flags}`),
+    reasons: async () => Object(await m.json(`dlq list${queue}`)).map(({ reason }: { reason: string }) => reason),
+  };
+}
+
+describe.each(['event', 'message'] as const)("the %s's keyed call whose response was lost", (kind) => {
+  it('is retried through an outage of 19 hours, and pays once', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.passHours(19);
+    p.api.isUp = true;
+
+    await p.passHours(1.5);
+
+    expect([p.api.payouts, (await p.row()).status]).toEqual([1, 'processed']);
+  });
+
+  it('is parked as unconfirmed if it is redriven at hour 21 of an outage of 25 hours', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.passHours(21);
+    await p.redrive();
+    await p.passHours(4);
+    p.api.isUp = true;
+
+    await p.passHours(3);
+
+    expect([p.api.payouts, await p.reasons()]).toEqual([1, ['unconfirmed']]);
+    expect((await p.row()).lastError.message).toMatch(/step pay.*--process-unconfirmed/);
+  });
+
+  it('is made again only by a redrive with --process-unconfirmed', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.passHours(30);
+    p.api.isUp = true;
+    await p.redrive();
+    await p.passHours(1);
+
+    const skipped = await p.redrive(' --process-ambiguous --process-expired');
+    await p.passHours(1);
+    expect([skipped.code, p.api.payouts]).toEqual([2, 1]);
+
+    await p.redrive(' --process-unconfirmed');
+    await p.passHours(1);
+    expect([p.api.payouts, (await p.row()).status]).toEqual([2, 'processed']);
+  });
+
+  it('is retried for a new period after --process-unconfirmed', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.passHours(30);
+    await p.redrive();
+    await p.passHours(1);
+    await p.redrive(' --process-unconfirmed');
+    await p.passHours(5);
+    p.api.isUp = true;
+
+    await p.passHours(2);
+
+    expect((await p.row()).status).toBe('processed');
+  });
+
+  it('is parked as unconfirmed if the process crashed during it, and the next attempt comes at hour 30', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.crash();
+    p.clock.advance(hours(30));
+    p.api.isUp = true;
+
+    await p.passHours(1);
+
+    expect([p.api.payouts, await p.reasons()]).toEqual([1, ['unconfirmed']]);
+  });
+
+  it('is retried if the process crashed during it an hour ago', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.crash();
+    p.clock.advance(hours(1));
+    p.api.isUp = true;
+
+    await p.passHours(1);
+
+    expect([p.api.payouts, (await p.row()).status]).toEqual([1, 'processed']);
+  });
+
+  it('is retried at hour 30 if retryFor says that the API keeps its keys longer', async () => {
+    const p = await aPayout(kind, hours(48));
+    await p.start();
+    await p.passHours(30);
+    p.api.isUp = true;
+
+    await p.passHours(2);
+
+    expect((await p.row()).status).toBe('processed');
+  });
+
+  it('is looked up by a redrive at hour 30 if its step has alreadyDone', async () => {
+    const p = await aPayout(kind, hours(20), 'looked-up');
+    await p.start();
+    await p.passHours(30);
+    p.api.isUp = true;
+
+    await p.redrive();
+    await p.passHours(1);
+
+    expect([p.api.payouts, (await p.row()).status]).toEqual([1, 'processed']);
+  });
+});
+
+describe('an event that is resent at hour 30', () => {
+  async function resent(p: Awaited<ReturnType<typeof aPayout>>): Promise<string> {
+    p.api.isUp = true;
+    await p.pay('e1');
+    await p.passHours(1);
+    return (await p.row()).status;
+  }
+
+  it('is parked as unconfirmed if its keyed call may have acted', async () => {
+    const p = await aPayout('event');
+    await p.start();
+    await p.passHours(30);
+
+    expect([await resent(p), p.api.payouts, (await p.reasons()).at(-1)]).toEqual(['parked', 1, 'unconfirmed']);
+  });
+
+  it.each([
+    ['never connected', Object.assign(new Error('refused'), { code: 'ECONNREFUSED' })],
+    ['was postponed', new RetryLater(3600, 'quota')],
+  ])('runs if its call %s', async (_case, error) => {
+    const p = await aPayout('event');
+    p.api.error = error;
+    await p.start();
+    await p.passHours(30);
+
+    expect(await resent(p)).toBe('processed');
+  });
+
+  it('runs after a crash if its handler has no keyed step', async () => {
+    const p = await aPayout('event', hours(20), 'none');
+    await p.start();
+    await p.crash();
+    p.clock.advance(hours(30));
+
+    expect(await resent(p)).toBe('processed');
+  });
+});
