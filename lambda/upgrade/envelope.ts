@@ -6,6 +6,9 @@
  */
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
+import { inboxKey } from '../core/inbox/inbox-key.ts';
+import { AMBIGUOUS_ID, type InboxRow } from '../core/inbox/inbox-row.ts';
+import type { FailureSummary } from '../core/outcome.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import type { Slot } from '../core/queue/wait-state.ts';
 import { hasPlaceholder } from '../providers/engine/event-id.ts';
@@ -18,9 +21,7 @@ import { hasChangedRules } from './event-ids.ts';
  * erased payload again under that ID.
  */
 export const needsUpgrade = ({ provider }: Source, { idRule, itemIndex, eventId }: Envelope): boolean =>
-  idRule === undefined &&
-  itemIndex !== 'all' &&
-  (hasChangedRules(provider) || hasPlaceholder(eventId));
+  idRule === undefined && itemIndex !== 'all' && (hasChangedRules(provider) || hasPlaceholder(eventId));
 
 /** Whether IDs may depend on the request URL, which envelopes do not keep. */
 export const hashesUrl = ({ provider: { scheme } }: Source): boolean =>
@@ -47,6 +48,23 @@ export function upgradeEnvelope<E extends Envelope>(
   if (!hashesUrl(source) && hasHadId(item.event, envelope.eventId))
     return { ...envelope, eventId, idRule, earlierIds, types };
   return isBatch ? envelope : { ...envelope, types };
+}
+
+/**
+ * The reason to park an envelope whose current ID depends on the URL that it lacks. A redelivery continues the envelope's
+ * row if there is one. Without a row, it may already have been applied under the current ID.
+ */
+export async function checkLostUrl(
+  source: Source,
+  envelope: Envelope,
+  readRow: (key: string) => Promise<InboxRow | undefined>,
+): Promise<FailureSummary | undefined> {
+  if (!hashesUrl(source) || !needsUpgrade(source, envelope)) return undefined;
+  const row = await readRow(inboxKey(envelope.source, envelope.eventId));
+  if (row !== undefined && row.lastError?.name !== AMBIGUOUS_ID) return undefined;
+  const message =
+    'an earlier release queued this event under another ID than its retries get. If a retry was applied, discard it; otherwise run dlq redrive --process-ambiguous';
+  return { name: AMBIGUOUS_ID, message };
 }
 
 const hasHadId = (event: InboundEvent, id: string): boolean =>

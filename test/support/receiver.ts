@@ -55,7 +55,7 @@ export interface Receiver {
   /** Returns the event ID and kind of each outcome, excluding `queued`. */
   finalOutcomes(): readonly { readonly eventId: string; readonly kind: EventOutcome['kind'] }[];
   /** Redrives all messages in the DLQ, either unchanged, as the SQS console does, or as the CLI rewrites them. */
-  redrive(by?: 'console' | 'command line'): void;
+  redrive(by?: 'console' | 'command line' | 'forced'): void;
   readonly clock: ManualClock;
   /** Draws 0.5, unless a test replaces `random`. */
   readonly chance: { random: () => number };
@@ -166,7 +166,7 @@ export async function createReceiver(
       outcomes.flatMap(({ kind }, n) => (kind === 'queued' ? [] : [{ eventId: ended[n]?.eventId ?? '', kind }])),
     redrive(by = 'console') {
       for (const message of [...queues.messages(DEAD_LETTERS)]) {
-        queues.put(EVENTS, by === 'console' ? message.body : sentByCommandLine(message));
+        queues.put(EVENTS, by === 'console' ? message.body : sentByCommandLine(message, by === 'forced'));
         queues.delete(DEAD_LETTERS, message.id);
       }
     },
@@ -196,7 +196,7 @@ export async function createReceiver(
   return receiver;
 }
 
-function sentByCommandLine({ id: messageId, body, sentAt, receives }: Message): string {
+function sentByCommandLine({ id: messageId, body, sentAt, receives }: Message, force: boolean): string {
   const letter = readDeadLetter('events', {
     messageId,
     receipt: '',
@@ -208,5 +208,5 @@ function sentByCommandLine({ id: messageId, body, sentAt, receives }: Message): 
     attributes: {},
   });
   if (letter.kind === 'unreadable') throw new Error(letter.problem);
-  return toOutgoing(letter, false).body;
+  return toOutgoing(letter, force).body;
 }

@@ -70,6 +70,8 @@ async function upgrade(subject: Subject, { rows, messages }: StoredState, legacy
   };
 }
 
+type Upgraded = Awaited<ReturnType<typeof upgrade>>;
+
 const applied = (count: number) => ({ applied: count, parked: [], queued: 0 });
 const ambiguous = (count: number) => ({ applied: 0, parked: Array(count).fill('ambiguous-id'), queued: 0 });
 const dropped = ({ name, hasEarlierIds }: Subject): number => (hasEarlierIds && name === PARTLY_DROPPED ? 1 : 0);
@@ -85,6 +87,8 @@ async function checkApplied(subject: Subject): Promise<void> {
 async function checkQueued(subject: Subject): Promise<void> {
   const [before, after] = [await upgrade(subject, subject.queued), await upgrade(subject, subject.queued)];
 
+  if (subject.hasEarlierIds && subject.preset === 'twilio' && !subject.name.includes('stream'))
+    return checkQueuedWithoutUrl(subject, before, after);
   await before.drain();
   expect(before.counts()).toEqual(applied(subject.events - dropped(subject)));
   await before.redeliver();
@@ -94,6 +98,21 @@ async function checkQueued(subject: Subject): Promise<void> {
   const expected = applied(NEVER_DUPLICATES.includes(subject.name) ? 2 : subject.events);
   expect([before.counts(), after.counts()]).toEqual([expected, expected]);
   expect(before.handled).toEqual(after.handled);
+}
+
+/** The current ID depends on the URL, which the message lacks, so it is parked whether or not a redelivery came first. */
+async function checkQueuedWithoutUrl({ events }: Subject, before: Upgraded, after: Upgraded): Promise<void> {
+  await before.drain();
+  expect(before.counts()).toEqual(ambiguous(events));
+  before.receiver.redrive('forced');
+  await before.receiver.workAll();
+  await before.redeliver();
+  await after.redeliver();
+  await after.drain();
+  // SQS delivers the message again.
+  await after.drain();
+
+  expect([before.counts(), after.counts().applied]).toEqual([applied(events), events]);
 }
 
 describe.each(recordings)('$name in the shape $shape', (subject) => {

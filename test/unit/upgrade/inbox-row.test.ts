@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { decodeRow, encodeFreshRow } from '../../../lambda/adapters/dynamodb/inbox-item.ts';
 import { encodeItem } from '../../../lambda/core/encoding/attribute-value.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
+import { hasFailedPermanently } from '../../../lambda/upgrade/park-reason.ts';
 import { anEvent } from '../../support/events.ts';
 
 function rowWith(lastError: object) {
@@ -47,4 +48,14 @@ it('a row whose ambiguity is only in its last error stays ambiguous', () => {
   const error = { name: 'AmbiguousId', message: 'this may be a retry' };
 
   expect([rowWith(error).ambiguity, rowWith({ message: 'no such plan' }).ambiguity]).toEqual([error, undefined]);
+});
+
+it.each([
+  ['Permanent', 'no such plan', true],
+  ['Permanent', 'the consumer has no handler for the topic mail', false],
+  ['CommitFailed', 'a condition failed', true],
+  ['CommitFailed', 'the commit got no response: TimeoutError', false],
+  ['Error', '503', false],
+])('a row without a park reason, whose error is %s "%s", failed permanently: %s', (name, message, expected) => {
+  expect(hasFailedPermanently(rowWith({ name, message }))).toBe(expected);
 });
