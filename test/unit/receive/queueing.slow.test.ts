@@ -374,6 +374,30 @@ describe('a batch that is processed inline', () => {
   });
 });
 
+describe.each(['inline', 'queued'] as const)('an %s event whose type a key nearly matches', (process) => {
+  it.each([
+    ['the key is corrected', { notes: note }, 1],
+    ['the type gets an empty handler', { note, notes: async () => {} }, 0],
+  ])('is parked with the name of the key, and a redrive finishes it once %s', async (_, fixed, messages) => {
+    const define = (on: Record<string, typeof note>) => defineSources({ shop: { provider: hmac(plain), on, process } });
+    const deployed = new Map(define({ note }));
+    const receiver = await createReceiver(deployed, { shop: ['test-secret-1'] });
+
+    await receiver.sendSigned('shop', { body: event('e1', { type: 'notes' }) });
+    await receiver.workAll();
+
+    const lastError = { name: 'MisspelledKey', message: expect.stringMatching(/key "note" .* type "notes"/) };
+    expect(receiver.parked()).toMatchObject([{ eventId: 'e1', parked: { reason: 'no-handler', lastError } }]);
+
+    for (const [name, source] of define(fixed)) deployed.set(name, source);
+    receiver.redrive();
+    await receiver.workAll();
+
+    expect(receiver.outcomes.at(-1)).toEqual({ kind: 'processed', attempt: 1 });
+    expect(await receiver.stage.items('outbox')).toHaveLength(messages);
+  });
+});
+
 describe("an event without a handler under unhandled: 'park'", () => {
   const other = (id: string): string => event(id, { type: 'other' });
 
