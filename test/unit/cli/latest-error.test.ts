@@ -1,6 +1,6 @@
-import { type FailureKind } from '../../../lambda/core/failure-kind.ts';
 import { expect, it } from 'vitest';
 import { extremesOf, readBacklog } from '../../../cli/records/waiting.ts';
+import type { FailureKind } from '../../../lambda/core/failure-kind.ts';
 import { plus, toIso } from '../../../lambda/core/time.ts';
 import { onceConsumer } from '../../../lambda/oncehook.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
