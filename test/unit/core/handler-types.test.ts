@@ -13,6 +13,9 @@ it("a step's result has the type of its stored form, and interface types are acc
     expectTypeOf(row).toEqualTypeOf<{ key: string; at: string }>();
     expectTypeOf(await wrap(work, async () => 1)).toEqualTypeOf<number>();
     expectTypeOf(await work.step('plain', async () => body.address)).toEqualTypeOf<Stripe.Address>();
+    const { id } = await work.step('ship', (key) => Promise.resolve({ id: key }));
+    const { at } = await work.step('dated', (key) => Promise.resolve({ key, at: new Date(0) }));
+    expectTypeOf([id, at]).toEqualTypeOf<string[]>();
     const json: JsonValue = await work.step('json', async (): Promise<JsonValue> => 1);
     const subscription = await work.step('sdk', async () => body.subscription);
     expectTypeOf(subscription.items.data[0]?.price.unit_amount_decimal).toEqualTypeOf<string | null | undefined>();
