@@ -83,9 +83,27 @@ export function rawJson(text: string): unknown {
   );
 }
 
-/** Like `JSON.stringify`, but writes a `bigint` as a number. */
-export function stringifyJson(value: unknown): string {
-  return JSON.stringify(value, (_key, member: unknown) =>
-    typeof member === 'bigint' ? rawJson(String(member)) : member,
-  );
+/**
+ * Like `JSON.stringify`, but writes a `bigint` as a number.
+ *
+ * @param check Receives each value after its `toJSON`, and rejects it by throwing.
+ * @throws UserError if the program's `BigInt.prototype.toJSON` changes a value. Bypassing that method would change the
+ * messages and event IDs of programs in which it is harmless.
+ */
+export function stringifyJson(value: unknown, check?: (member: unknown, key: string, holder: object) => void): string {
+  const convertsBigInt = 'toJSON' in BigInt.prototype;
+  return JSON.stringify(value, function (this: object, key, member: unknown) {
+    if (convertsBigInt && isChanged(Reflect.get(this, key), member))
+      throw new UserError('BigInt.prototype.toJSON changes a large integer. Remove it, or return this.toString()');
+    check?.(member, key, this);
+    return typeof member === 'bigint' ? rawJson(String(member)) : member;
+  });
+}
+
+/** Whether a `bigint` was converted to something that lacks its decimal or hexadecimal digits. */
+function isChanged(original: unknown, converted: unknown): boolean {
+  if (typeof original !== 'bigint' || converted === original) return false;
+  if (typeof converted === 'number') return String(converted) !== String(original);
+  const text = JSON.stringify(converted) ?? '';
+  return ![10, 16].some((radix) => text.includes(original.toString(radix)));
 }

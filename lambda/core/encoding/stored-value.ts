@@ -6,7 +6,7 @@
 import { isObject } from '../unknown-value.ts';
 import { type AttributeValue, encodeValue, isNumberValue } from './attribute-value.ts';
 import { rawJson } from './json.ts';
-import { encodePayload } from './json-payload.ts';
+import { requireJson } from './json-payload.ts';
 
 /**
  * An encoded result. `value` normally holds it. `json` holds it instead if it is valid JSON that DynamoDB cannot
@@ -23,15 +23,16 @@ export function encodeStoredValue(value: unknown, path: string, depth = 0): Enco
     const plain = toPlain(value, '');
     return plain === undefined ? {} : { value: encodeValue(plain, path, depth) };
   } catch {
-    // Throws the clear error for a circular value or a failing `toJSON`.
-    encodePayload(value, path);
-    return { json: { S: JSON.stringify(value, keepNumberType) } };
+    return { json: { S: requireJson(value, path, () => JSON.stringify(value, keepNumberType)) } };
   }
 }
 
 /** `parseJson` reads long integers as `bigint`, so a large `number` is written with an exponent. */
-function keepNumberType(_key: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return rawJson(String(value));
+function keepNumberType(this: object, key: string, value: unknown): unknown {
+  // `value` has already been through the program's `BigInt.prototype.toJSON`, which may round.
+  const original: unknown = Reflect.get(this, key);
+  const integer = typeof original === 'bigint' ? original : value;
+  if (typeof integer === 'bigint') return rawJson(String(integer));
   const isLarge = typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value);
   return isLarge ? rawJson(value.toExponential()) : value;
 }

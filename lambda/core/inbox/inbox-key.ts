@@ -75,7 +75,7 @@ export const sha256Hex = (data: string | Uint8Array): string => hash('sha256', d
 
 /**
  * A short hash of a batch entry, which recognizes the entry in another batch. `undefined` for any other event, and for an
- * entry that is nested too deeply.
+ * entry that cannot be serialized exactly.
  */
 export function entryHashOf({ itemIndex, body }: Pick<InboundEvent, 'itemIndex' | 'body'>): string | undefined {
   if (typeof itemIndex !== 'number') return undefined;

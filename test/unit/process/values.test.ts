@@ -1,6 +1,8 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Handler, StepOptions } from '../../../lambda/core/handler/handler.ts';
+import { defineSources, hmac } from '../../../lambda/oncehook.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
@@ -33,7 +35,6 @@ describe.each<[string, unknown]>([
   ['a class instance', new Price()],
   ['a Date', new Date(0)],
   ['undefined', { email: undefined, list: [undefined, 1] }],
-  ['NaN', Number.NaN],
   ['a large float', 1.5e16],
   ['a tiny float', 1e-200],
   ['a lone surrogate', 'cut \ud83d'],
@@ -59,7 +60,102 @@ describe.each<[string, unknown]>([
   });
 });
 
+async function emitting(payload: unknown) {
+  const { process, stage } = await make();
+  const outcome = await process(anEvent(), async (_event, work) => work.emit('topic', payload));
+  return { outcome, payloads: (await stage.items('outbox')).map((row) => row['payload']) };
+}
+
+function defineBigIntToJson(toJSON: (this: bigint) => unknown): void {
+  Object.defineProperty(BigInt.prototype, 'toJSON', { value: toJSON, configurable: true });
+  onTestFinished(() => void Reflect.deleteProperty(BigInt.prototype, 'toJSON'));
+}
+
+function toNumber(this: bigint): number {
+  return Number(this);
+}
+
+describe('a message', () => {
+  it.each<[string, unknown]>([
+    ['NaN', Number.NaN],
+    ['Infinity', 1 / 0],
+    ['-Infinity', -1 / 0],
+    ['an invalid Date', new Date('')],
+    ['a Set', new Set(['a'])],
+    ['a Map', new Map([['a', 1]])],
+    ['an iterator', new Map([['a', 1]]).values()],
+    ['a promise', Promise.resolve(1)],
+  ])('that contains %s parks its event', async (kind, value) => {
+    const message = expect.stringMatching(new RegExp(`"total" is ${kind}.*finished steps$`));
+
+    expect(await emitting({ lines: [{ total: value }] })).toMatchObject({
+      outcome: { kind: 'parked', error: { message } },
+      payloads: [],
+    });
+    expect((await emitting(value)).outcome.kind).toBe('parked');
+  });
+
+  it('can contain a collection that has toJSON, or that was converted', async () => {
+    const own = Object.assign(new Set(['a']), { toJSON: () => ['a'] });
+
+    expect((await emitting({ own, list: [...own], next: 'page' })).payloads).toEqual([
+      '{"own":["a"],"list":["a"],"next":"page"}',
+    ]);
+  });
+});
+
+describe('a BigInt.prototype.toJSON', () => {
+  const id = 2n ** 60n + 1n;
+
+  it('that rounds parks the event of a message', async () => {
+    defineBigIntToJson(toNumber);
+
+    expect((await emitting({ id })).outcome).toMatchObject({
+      kind: 'parked',
+      error: { message: expect.stringContaining('BigInt.prototype.toJSON') },
+    });
+    expect((await emitting({ id: 5n })).payloads).toEqual(['{"id":5}']);
+  });
+
+  it.each<[string, (value: bigint) => unknown]>([
+    ['a string', String],
+    ['a tagged object', (value) => ({ $bigint: String(value) })],
+    ['hexadecimal', (value) => `0x${value.toString(16)}`],
+  ])('that returns %s is used', async (_case, convert) => {
+    defineBigIntToJson(function () {
+      return convert(this);
+    });
+
+    expect((await emitting({ id })).payloads).toEqual([JSON.stringify({ id: convert(id) })]);
+  });
+
+  it("that rounds does not change a step's result", async () => {
+    defineBigIntToJson(toNumber);
+    const value = { id, tiny: 1e-200 };
+
+    expect(await stepResults(value)).toEqual([value, value]);
+  });
+
+  it('that rounds does not give two entries of a batch one hash', async () => {
+    defineBigIntToJson(toNumber);
+    const provider = hmac({ header: 'x-signature', id: 'entry-hash', batch: '$', redelivers: true });
+    const sources = defineSources({ shop: { provider, on: { '*': async () => {} } } });
+    await using receiver = await testReceiver({ sources });
+
+    await receiver.send('shop', `[{"account":${id}}]`);
+    await receiver.send('shop', `[{"account":${id + 1n}}]`);
+    await receiver.drain();
+
+    expect(receiver.parked).toHaveLength(2);
+    expect(JSON.stringify(receiver.parked)).toContain('BigInt.prototype.toJSON');
+  });
+});
+
 describe('a step result', () => {
+  it('can contain NaN, because a refusal would come after the call', async () => {
+    expect(await stepResults({ value: Number.NaN })).toEqual([{ value: null }, { value: null }]);
+  });
+
   it('matches a JSON round trip for arbitrary values', async () => {
     const anything = fc.anything({ withDate: true, withBoxedValues: true, withSparseArray: true, withMap: true });
     await fc.assert(
