@@ -62,7 +62,7 @@ describe.each<[string, unknown]>([
 
 async function emitting(payload: unknown) {
   const { process, stage } = await make();
-  const outcome = await process(anEvent(), async (_event, work) => work.emit('topic', payload));
+  const outcome = await process(anEvent(), async (_event, work) => work.emit('topic', payload as never));
   return { outcome, payloads: (await stage.items('outbox')).map((row) => row['payload']) };
 }
 
