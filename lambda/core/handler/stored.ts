@@ -45,4 +45,8 @@ export type Stored<T> = unknown extends T
  * Matches only if storage changes `T`, so that plain and generic step results keep their declared type. The mismatch is
  * not `never`, because that would leave the callback's parameter without a type when the result is destructured.
  */
-export type IfConverted<T> = unknown extends T ? unknown : [Stored<T>] extends [T] ? { readonly converted: never } : unknown;
+export type IfConverted<T> = unknown extends T
+  ? unknown
+  : [Stored<T>] extends [T]
+    ? { readonly converted: never }
+    : unknown;

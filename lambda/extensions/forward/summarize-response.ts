@@ -1,5 +1,6 @@
 import { cutText } from '../../core/encoding/cut-text.ts';
 import type { PostResult, RouteResponse } from '../../core/ports.ts';
+import { withoutSecrets } from '../../core/secret-cache.ts';
 import { milliseconds } from '../../core/time.ts';
 
 /**
@@ -38,6 +39,13 @@ export function summarizeResponse(response: PostResult): RouteResponse {
     duration,
     contentType: firstOf(['content-type']),
     requestId: firstOf(REQUEST_ID_HEADERS),
-    bodyBase64: Buffer.from(bodyStart).toString('base64'),
+    bodyBase64: redacted(Buffer.from(bodyStart)).toString('base64'),
   };
+}
+
+/** An error page can quote the request's headers. Other bodies keep their bytes, which may not be text. */
+function redacted(body: Buffer): Buffer {
+  const text = body.toString();
+  const clean = withoutSecrets(text);
+  return clean === text ? body : Buffer.from(clean);
 }

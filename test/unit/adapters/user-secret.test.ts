@@ -2,9 +2,13 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { SecretsManagerServiceException } from '@aws-sdk/client-secrets-manager';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { secret } from '../../../lambda/adapters/secrets/user-secret.ts';
 import { describeFailure } from '../../../lambda/core/failure.ts';
+import { secretCache } from '../../../lambda/core/secret-cache.ts';
+import { summarizeResponse } from '../../../lambda/extensions/forward/summarize-response.ts';
+import { defineSources, Permanent, RetryLater, standardWebhooks } from '../../../lambda/oncehook.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
 import { denialOf, deniedMessage } from '../../support/denial.ts';
 
 /** The state of the fake Secrets Manager: the value of each secret ID, and (below) the IDs that were requested. */
@@ -80,4 +84,81 @@ it('secret() throws in Lambda for a key that was not passed to the construct', a
   vi.stubEnv('AWS_LAMBDA_FUNCTION_NAME', 'receive');
 
   await expect(secret('shop')).rejects.toThrow('unknown secret shop: add it to the `secrets` prop of the construct');
+});
+
+let secrets = 0;
+
+/** Stores a value in the fake Secrets Manager, and reads it with `secret()`. */
+function read(value: string): Promise<string> {
+  const key = `key${++secrets}`;
+  vi.stubEnv(`ONCEHOOK_SECRET_${key}`, key);
+  values.set(key, value);
+  return secret(key);
+}
+
+it.each([
+  ['itself', 'sk_live_1a2b3c', 'sk_live_1a2b3c'],
+  ['itself without its line break', 'sk_live_4d5e6f\n', 'sk_live_4d5e6f'],
+  ['its URL encoding', 'a+b/c=d&e', 'a%2Bb%2Fc%3Dd%26e'],
+  ['its JSON encoding', 'pa"ss\\word', 'pa\\"ss\\\\word'],
+  ['a field of its JSON', '{"host":"db.internal","password":"Tr0ub4dor"}', 'Tr0ub4dor'],
+  ['the password of its URL', 'postgres://app:c0rrect%40horse@db.internal/app', 'c0rrect@horse'],
+])('an error that quotes a secret as %s is described without it', async (_case, value, quoted) => {
+  await read(value);
+  const error = new Error(`db.internal refused ${quoted}`, {
+    cause: Object.assign(new Error(quoted), { name: quoted }),
+  });
+  error.stack = `Error\n    at fetch (https://api.test/${quoted}/a.js:1:1)`;
+
+  expect(describeFailure(error, (stack) => stack)).toEqual({
+    name: 'Error',
+    message: 'db.internal refused [redacted]',
+    causes: [{ name: '[redacted]', message: '[redacted]' }],
+    stack: ['fetch (https://api.test/[redacted]/a.js:1:1)'],
+    location: 'https://api.test/[redacted]/a.js:1:1',
+  });
+});
+
+it('a secret is replaced before the message is cut, and after it has left the cache', async () => {
+  const value = await read(`sk_${'7'.repeat(400)}`);
+  secretCache().clear();
+
+  expect(describeFailure(`bad key ${value}`, undefined).message).toBe('bad key [redacted]');
+});
+
+it('a short value, a key that stands in for its value, and a password that is the user name stay', async () => {
+  await Promise.all([read('true'), secret('shipping'), read('postgres://postgres:postgres@localhost/app')]);
+
+  expect(describeFailure(new Error('true shipping postgres'), undefined).message).toBe('true shipping postgres');
+});
+
+it("a route's response that quotes a secret is stored without it", async () => {
+  const bodyStart = Buffer.from(`é ${await read('route-tökén-1')}`);
+
+  const { bodyBase64 } = summarizeResponse(Object({ kind: 'answered', status: 401, bodyStart }));
+
+  expect(Buffer.from(bodyBase64, 'base64').toString()).toBe('é [redacted]');
+});
+
+it.each<[string, (text: string) => unknown]>([
+  ['an Error', (text) => new Error(text)],
+  ['Permanent', (text) => new Permanent(text)],
+  ['RetryLater', (text) => new RetryLater(3600, text)],
+  ['a plain object', (message) => ({ message })],
+])('a secret in %s of a step is in no outcome, dead letter or warning', async (_case, toError) => {
+  vi.useRealTimers();
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  const call = async () => Promise.reject(toError(`bad key ${await secret('api')}`));
+  const sources = defineSources({
+    shop: { provider: standardWebhooks(), on: { paid: async (_event, work) => work.step('call', call) } },
+  });
+  await using receiver = await testReceiver({ sources, secrets: { api: 'sk_test_9z8y7x' }, maxAttempts: 2 });
+
+  await receiver.send('shop', { type: 'paid' });
+  await receiver.drain();
+
+  const seen = JSON.stringify([receiver.outcomes, receiver.parked, warn.mock.calls]);
+  expect(seen).toContain('bad key [redacted]');
+  expect(seen).not.toContain('9z8y7x');
 });

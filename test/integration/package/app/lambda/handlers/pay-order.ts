@@ -6,7 +6,7 @@ interface InvoicePaid {
 
 export const payOrder: Handler<InvoicePaid> = async (event, work) => {
   const invoice = event.body.data.object;
-  const points = await work.step('points', (key) => askForPoints(invoice.customer, key));
+  const { points } = await work.step('points', (key) => askForPoints(invoice.customer, key));
   work.write({
     Update: {
       TableName: tables.orders,
@@ -18,11 +18,11 @@ export const payOrder: Handler<InvoicePaid> = async (event, work) => {
   return { order: invoice.id };
 };
 
-async function askForPoints(customer: string, idempotencyKey: string): Promise<number> {
+async function askForPoints(customer: string, idempotencyKey: string): Promise<{ points: number }> {
   const response = await fetch(`${process.env.LOYALTY_URL}/customers/${customer}/points`, {
     method: 'POST',
     headers: { authorization: `Bearer ${await secret('loyalty')}`, 'idempotency-key': idempotencyKey },
   });
   if (!response.ok) throw new Error(`the loyalty programme answered ${response.status}`);
-  return Number(await response.text());
+  return { points: Number(await response.text()) };
 }
