@@ -13,7 +13,7 @@ test('the stack has a route for the webhooks', () => {
 test('a paid invoice is added to its order', async () => {
   const event = { body: { data: { object: { id: 'in_1', customer: 'cus_1', amount_paid: 500 } } } };
 
-  const attempted = await attempt(payOrder, event, { finishedSteps: { points: 5 } });
+  const attempted = await attempt(payOrder, event, { finishedSteps: { points: { points: 5 } } });
 
   expect(attempted.outcome).toBe('committed');
   expect(attempted.writes[0].Update.Key).toEqual({ customer: 'cus_1', order: 'in_1' });
