@@ -109,8 +109,8 @@ async function checkQueuedWithoutUrl({ events }: Subject, before: Upgraded, afte
   await before.redeliver();
   await after.redeliver();
   await after.drain();
-  // SQS delivers the message again.
-  await after.drain();
+  after.receiver.redrive('console');
+  await after.receiver.workAll();
 
   expect([before.counts(), after.counts().applied]).toEqual([applied(events), events]);
 }
@@ -223,7 +223,7 @@ it.each(recordings.filter(({ name }) => name === UNSPLIT || name === 'twitch rev
   async (subject) => {
     const on = { [CASES[subject.name]?.type ?? '']: async () => {} };
     const receiver = await createReceiver(
-      api.defineSources({ s: { ...definitionOf(subject.provider, subject), on } }),
+      api.defineSources({ s: { ...definitionOf(subject.provider, subject), legacyIds: false, on } }),
       {},
     );
 
@@ -233,3 +233,16 @@ it.each(recordings.filter(({ name }) => name === UNSPLIT || name === 'twitch rev
     expect(receiver.parked().map(({ parked }) => parked?.reason)).toEqual(Array(subject.events).fill('no-handler'));
   },
 );
+
+it('parks a new Twilio stream if the only handler is for the type that it used to have', async () => {
+  const subject = recordings.find(({ name }) => name === UNSPLIT);
+  assert(subject !== undefined);
+  const on = { [CASES[subject.name]?.type ?? '']: async () => {} };
+  const sources = api.defineSources({ s: { ...definitionOf(subject.provider, subject), on } });
+  const receiver = await createReceiver(sources, { s: [subject.secret] });
+
+  await receiver.send('s', subject.request);
+  await receiver.workAll();
+
+  expect(receiver.parked().map(({ parked }) => parked?.reason)).toEqual(['no-handler', 'no-handler']);
+});
