@@ -12,7 +12,9 @@ export type DedupWindowDays = number | 'forever';
  * Returns the default dedup window in days, rounded up: 14, or twice the longest retry period of the sources if that is
  * longer.
  */
-export function defaultDedupWindowDays(sources: readonly SourceDescription[]): number {
+export function defaultDedupWindowDays(
+  sources: readonly { readonly provider: Pick<SourceDescription['provider'], 'retryHorizon'> }[],
+): number {
   const horizons = sources.map((source) => source.provider.retryHorizon);
 
   return Math.max(SHORTEST_DEFAULT_DAYS, ...horizons.map((horizon) => Math.ceil((2 * horizon) / MS_PER_DAY)));

@@ -25,7 +25,7 @@ const read = (request: TableRead): Promise<object> =>
 
 const { tables = {}, keyAttributes = {} } = readKnown(process.env);
 let sources: Sources = new Map();
-const config = { ...buildConfig({ sources }), tables, keyAttributes };
+const config = { ...buildConfig({ sources, dedupWindowDays: 'forever' }, sources), tables, keyAttributes };
 const own = { [config.inboxTable]: INBOX, [config.outboxTable]: OUTBOX, [config.sequencesTable]: SEQUENCES };
 const refusals = createRefusals();
 const overlay = createOverlay({ tables, own, locksTable: config.sequencesTable, read, refusals });

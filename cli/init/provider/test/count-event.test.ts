@@ -8,7 +8,6 @@ test('an event is counted once, despite duplicates and crashes', async (t) => {
   t.mock.method(console, 'log', () => {});
 
   await testSchedules({
-    strictSteps: true,
     receiver: () => testReceiver({ sources, consumer, tables }),
     events: [sample],
     check({ items, messages, parked, outcomes }) {

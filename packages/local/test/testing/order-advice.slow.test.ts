@@ -22,7 +22,7 @@ const serialize = () => 'a';
 /** Returns the message with which the schedules fail. The source always has a second rule, which has `order`. */
 const failureOf = (updated: Rule, check = () => shown === 2) =>
   testSchedules({
-    strictSteps: true,
+    calls: 'ignore',
     receiver() {
       const on = { updated, other: { order, handle: inStep } };
       return testReceiver({ sources: defineSources({ shop: { provider: standardWebhooks(), on } }) });

@@ -37,15 +37,45 @@ const handling = (handle: () => Promise<unknown>): Program['rule'] => ({ handle:
 /** The schedules of one event whose handler has no step, message or call. */
 const PLAIN = 4;
 
-describe('without calls', () => {
-  it('runs the same schedules as with ignore, and prints nothing', async () => {
-    const program = { rule: { serialize: () => 'a', handle: copy(viaMockedFetch()) }, plans };
+describe('without options', () => {
+  const shipping = (ship: (key: string) => Promise<unknown>): Program => ({
+    rule: { handle: async (_event, work) => void (await work.step('ship', ship)) },
+    check: () => new Set(entriesOf('/ship')).size === 1,
+  });
 
-    expect(await schedulesOf({ ...program, calls: 'ignore' })).toEqual({ schedules: 14, isSample: false });
-    expect(notices).toEqual([]);
-    expect(await schedulesOf(program)).toEqual({ schedules: 14, isSample: false });
+  it('fails a program that ships twice', async () => {
+    const run = schedulesOf(shipping(() => viaFunction('/ship', crypto.randomUUID())));
+
+    await expect(run).rejects.toThrow('crashes after its step "ship"');
+  });
+
+  it('fails a program that never ships after an error status', async () => {
+    viaMockedFetch();
+    const run = schedulesOf(shipping(async (body) => void (await fetch('http://api/ship', { method: 'POST', body }))));
+
+    await expect(run).rejects.toThrow('gets a 503');
+  });
+
+  it('passes a program that ships once, and prints nothing', async () => {
+    const api = viaMockedFetch();
+
+    expect(await schedulesOf(shipping((key) => api('/ship', key)))).not.toHaveProperty('unchecked');
     expect([notices, printed]).toEqual([[], []]);
   });
+
+  it('says that it failed no call only if the program has a step', async () => {
+    expect(await schedulesOf({ rule: handling(async () => {}) })).toEqual({ schedules: PLAIN, isSample: false });
+    expect((await schedulesOf(shipping((key) => viaFunction('/ship', key)))).unchecked).toEqual([
+      expect.stringContaining('no HTTP request to fail'),
+    ]);
+  });
+});
+
+it("calls: 'ignore' adds no schedule, and prints nothing", async () => {
+  const program = { rule: { serialize: () => 'a', handle: copy(viaMockedFetch()) }, plans };
+
+  expect(await schedulesOf({ ...program, calls: 'ignore' })).toEqual({ schedules: 14, isSample: false });
+  expect([notices, printed]).toEqual([[], []]);
 });
 
 it('refuses an unknown value of calls', async () => {
@@ -156,12 +186,12 @@ describe('a failure', () => {
     expect(bodies).toMatchObject([0, 1].map(() => ({ ok: false, error: { message: expect.any(String) } })));
   });
 
-  it('fails the test even without strictSteps, which only a crash needs', async () => {
+  it('fails the test even with strictSteps: false, which only a crash needs', async () => {
     const api = viaMockedFetch();
     const rule: Program['rule'] = {
       handle: async (_event, work) => void (await work.step('pay', () => api('/pay', ''))),
     };
-    const program = { rule, check: () => entriesOf('/pay').length === 1 };
+    const program = { rule, strictSteps: false, check: () => entriesOf('/pay').length === 1 };
 
     expect((await schedulesOf({ ...program, calls: 'pause' })).warnings).toHaveLength(1);
     await expect(schedulesOf({ ...program, calls: 'fail' })).rejects.toThrow('gets a 504');
@@ -245,7 +275,7 @@ describe('unchecked', () => {
     const run = (api: Client, more: Partial<Program>) => schedulesOf({ rule: handling(() => api('/plan')), ...more });
 
     expect((await run(stored, { calls: 'pause' })).unchecked).toEqual([expect.stringContaining('stored fetch')]);
-    expect(await run(stored, {})).toEqual({ schedules: PLAIN, isSample: false });
+    expect(await run(stored, { calls: 'ignore' })).toEqual({ schedules: PLAIN, isSample: false });
     expect(await run(current, { calls: 'fail' })).toEqual({ schedules: PLAIN + 4, isSample: false });
   });
 

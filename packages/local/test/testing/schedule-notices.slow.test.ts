@@ -26,7 +26,7 @@ describe('a passing testSchedules', () => {
     const result = await testSchedules({
       receiver: () => testReceiver({ sources, consumer: onceConsumer(consume), maxAttempts }),
       events: ['paid', 'disputed'].map((type, version) => ({ source: 'shop', body: { type, version } })),
-      strictSteps: true,
+      calls: 'pause',
       check: () => true,
     });
 

@@ -100,11 +100,13 @@ describe.each(['inline', 'queued'] as const)('testSchedules with %s events', (pr
     };
 
     const ignoresKey: Parameters<typeof run>[0] = { handle: (_event, work) => work.step('refund', () => refund()) };
-    expect((await run(ignoresKey, { check })).warnings).toEqual([expect.stringContaining('after its step "refund"')]);
-    await expect(run(ignoresKey, { check, strictSteps: true })).rejects.toThrow(
+    expect((await run(ignoresKey, { check, strictSteps: false })).warnings).toEqual([
+      expect.stringContaining('after its step "refund"'),
+    ]);
+    await expect(run(ignoresKey, { check })).rejects.toThrow(
       /event-1 crashes after its step "refund" has made its call, before the result is recorded.*idempotency key/s,
     );
-    expect(await run({ handle: (_event, work) => work.step('refund', refund) }, { check, strictSteps: true })).toEqual({
+    expect(await run({ handle: (_event, work) => work.step('refund', refund) }, { check, calls: 'ignore' })).toEqual({
       schedules: 20,
       isSample: false,
     });
