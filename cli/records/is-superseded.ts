@@ -43,7 +43,7 @@ export function createIsSuperseded(
     const input = await readInput(rule, { event, receivedAt: row.receivedAt });
     if (input.kind !== 'input' || input.order === undefined) return undefined;
     const sequences = await deployment.sequences();
-    for (const { key, holder } of sequencesOf(event, input.order, undefined)) {
+    for (const { key, holder } of sequencesOf(event, input.order)) {
       const last = await sequences.read(key);
       // A tie is left to the worker, because its outcome can depend on the name that the handler gives the change.
       if (isStale(last, { ...input.order, tie: 'apply' }, holder)) return true;

@@ -61,10 +61,10 @@ export function buildCommit(tables: TableNames, request: CommitRequest): Transac
   };
 }
 
-function advanceSequences(tables: TableNames, { claim, order, alsoOnce }: CommitRequest): readonly RawWrite[] {
+function advanceSequences(tables: TableNames, { claim, order }: CommitRequest): readonly RawWrite[] {
   if (order === undefined) return [];
   const table = present(tables.sequences, 'order');
-  return sequencesOf(claim.event, order, alsoOnce).map((entry) => ({
+  return sequencesOf(claim.event, order).map((entry) => ({
     Update: buildAdvanceSequence(table, entry, order),
   }));
 }

@@ -52,16 +52,6 @@ export const buildResetSequence = (
   },
 });
 
-/** The key of the row that lists the other sources that have reported the same change (twin events). */
-export const relatedKey = (source: string): WireItem => ({ resource: { S: `related:#${source}` } });
-
-export const buildAddRelated = (table: string | undefined, source: string, other: string): Update => ({
-  TableName: table,
-  Key: relatedKey(source),
-  UpdateExpression: 'ADD relatedSources :other',
-  ExpressionAttributeValues: { ':other': { SS: [other] } },
-});
-
 /** @throws OncehookError `ROW_UNREADABLE` for an unknown version or shape. */
 export function decodeSequence({ v, lastSequence, eventId, resets }: WireItem): SequenceRow {
   if ((v?.N ?? VERSION) === VERSION && lastSequence?.N !== undefined) {

@@ -10,7 +10,7 @@ export interface CommitPositions {
   readonly order: number | undefined;
   /** The position of the `alsoOnce` row, if the handler named the change. */
   readonly alsoOnce: number | undefined;
-  /** The position of the sequence shared between sources, if an ordered event has a scope or an `alsoOnce` name. */
+  /** The position of the sequence shared between sources, if an ordered event has a scope. */
   readonly sharedOrder: number | undefined;
   /** The position of the `serialize` lock. */
   readonly lock: number | undefined;
@@ -19,17 +19,16 @@ export interface CommitPositions {
 }
 
 export function positionsOf(commit: {
-  readonly order: Pick<EventOrder, 'scope' | 'skipsDefaultScope'> | undefined;
+  readonly order: Pick<EventOrder, 'scope'> | undefined;
   readonly alsoOnce: unknown;
   readonly lock?: unknown;
 }): CommitPositions {
   let next = 1;
   const assign = (part: unknown): number | undefined => (part === undefined ? undefined : next++);
-  const name = commit.order?.skipsDefaultScope === true ? undefined : commit.alsoOnce;
   return {
     order: assign(commit.order),
     alsoOnce: assign(commit.alsoOnce),
-    sharedOrder: assign(commit.order === undefined ? undefined : (commit.order.scope ?? name)),
+    sharedOrder: assign(commit.order?.scope),
     lock: assign(commit.lock),
     writes: next,
   };

@@ -9,8 +9,6 @@ export interface EventOrder {
   readonly sequence: string;
   readonly tie: 'drop' | 'apply';
   readonly scope?: string | undefined;
-  /** Whether the commit skips the sequence that all sources share when a rule has no `scope`. */
-  readonly skipsDefaultScope?: boolean;
 }
 
 /**

@@ -4,8 +4,7 @@
  *
  * Each source has its own sequence per resource. Events that report the same change (twins) can arrive through
  * different sources, and only the first one commits, so neither source's sequence sees every change. An event therefore
- * also uses the sequence of its rule's scope. Without a scope, an event whose handler calls `alsoOnce` uses a sequence
- * that all sources share; see `process/check-order.ts`.
+ * also uses the sequence of its rule's scope.
  */
 
 import type { ChangeName } from './change-name.ts';
@@ -51,18 +50,15 @@ export interface SequenceConflict extends SequenceEntry, StoredSequence {
 export const scopeOf = (source: string, scope: string): string =>
   forTenant(`scope:${scope}`, splitTenant(source).tenant);
 
-/** The source's sequence, followed by the shared one if there is one. */
+/** The source's sequence, followed by its scope's if there is one. */
 export function sequencesOf(
   event: ChangeName,
-  { resource, scope, skipsDefaultScope }: EventOrder,
-  alsoOnce: ChangeName | undefined,
+  { resource, scope }: EventOrder,
 ): readonly [SequenceEntry] | readonly [SequenceEntry, SequenceEntry] {
   const own = { key: sequenceKey(event.source, resource), holder: event.eventId };
+  if (scope === undefined) return [own];
   // Source names have no colon. The holder includes the source, because event IDs are unique only within one.
-  if (scope !== undefined)
-    return [own, { key: sequenceKey(scopeOf(event.source, scope), resource), holder: event.key }];
-  if (alsoOnce === undefined || skipsDefaultScope === true) return [own];
-  return [own, { key: sequenceKey(alsoOnce.source, resource), holder: alsoOnce.eventId }];
+  return [own, { key: sequenceKey(scopeOf(event.source, scope), resource), holder: event.key }];
 }
 
 /** Whether the commit would reject the event. It stays stale unless an operator resets the sequence. */

@@ -354,7 +354,6 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
-      expect(await store.recordOrderWait(heldBy('stranger'), T0)).toBe('claim-lost');
       const stranger = await store.supersede(heldBy('stranger'), T0, EXPIRES);
       const holder = await store.supersede(heldBy('token-1'), T0, EXPIRES);
       const again = await store.supersede(heldBy('token-1'), T0, EXPIRES);

@@ -4,7 +4,7 @@ import type { WantedClaim } from '../../../lambda/core/inbox/claim.ts';
 import { dynamoStages } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { T0 } from '../../support/manual-clock.ts';
-import { lostResponse, sdkError } from '../../support/protocol.ts';
+import { sdkError } from '../../support/protocol.ts';
 import { EXPIRES, error, FAILED_ONCE, heldBy, makeInbox, request, wanted } from './an-inbox.ts';
 
 const SQL = { store: 'postgres', generation: 1, expiresAt: undefined } as const;
@@ -134,12 +134,11 @@ describe.each(dynamoStages)('writes to a claimed inbox row on %s', (_name, makeS
     expect(await row()).not.toHaveProperty('expiresAt');
   });
 
-  it('records no wait and advances no sequence after the claim is released', async () => {
+  it('advances no sequence after the claim is released', async () => {
     const { stage, store } = await make();
     const claim = heldBy('first');
     await store.release(claim, T0, error, FAILED_ONCE);
 
-    expect(await store.recordOrderWait(claim, T0)).toBe('claim-lost');
     expect(await store.holdSequences({ claim, order: ORDER, needsScopeRow: false })).toBe('claim-lost');
     expect(await stage.items('sequences')).toEqual([]);
   });
@@ -150,17 +149,6 @@ describe.each(dynamoStages)('writes to a claimed inbox row on %s', (_name, makeS
     expect(await store.holdSequences({ claim: heldBy('other'), order: ORDER, needsScopeRow: false })).toBe(
       'claim-lost',
     );
-  });
-
-  it('ignores a sequence that is ahead, but throws if a sequence cannot be advanced', async () => {
-    const { stage, store } = await make();
-    const advance = (sequence: string) =>
-      store.advanceSequence({ key: 'bazaar#acct-1', holder: sequence }, { ...ORDER, sequence });
-    await advance('7');
-
-    await expect(advance('6')).resolves.toBeUndefined();
-    stage.intercept(() => ({ before: lostResponse() }));
-    await expect(advance('8')).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' });
   });
 
   it('reports a release as committed if its own attempt has superseded the event', async () => {

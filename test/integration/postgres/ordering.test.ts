@@ -5,7 +5,7 @@ import { supersessionsOf } from '../../../cli/records/sequence-report.ts';
 import { planReset, resetSequence } from '../../../cli/sequence/reset.ts';
 import { forTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { toIso } from '../../../lambda/core/time.ts';
-import { defineSources, type OrderRule, standardWebhooks, stripe } from '../../../lambda/oncehook.ts';
+import { defineSources, type OrderRule, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import type { Body } from '../../support/postgres/fixture.ts';
 import { credit, describeStores, type StoreFixture } from '../../support/postgres/stores.ts';
@@ -18,22 +18,30 @@ interface Program extends Partial<OrderRule<Body>> {
    * not call `alsoOnce`.
    */
   readonly twins?: boolean;
-  readonly isStripe?: boolean;
 }
 
-/** Returns a function that delivers events and lists their outcomes. `a2` is version 2 from source `a`. */
-function deploy(f: StoreFixture, { twins, isStripe, ...options }: Program = {}) {
+/**
+ * Returns a function that delivers events and lists their outcomes. `a2` is version 2 from source `a`. The scope `own`
+ * stands for one scope per source.
+ */
+function deploy(f: StoreFixture, { twins, ...options }: Program = {}) {
   const order: OrderRule<Body> = { resource: () => 'r', sequence: ({ body }) => body.sequence, ...options };
   const handle = f.handler(async (event, work) => {
     if (twins !== undefined) work.alsoOnce(twins ? `change-${event.body.sequence}` : event.id);
     await credit(event, work);
   });
-  const source = { provider: isStripe === true ? stripe() : standardWebhooks(), on: { changed: { handle, order } } };
-  const sources = defineSources({ a: source, b: source, c: source });
+  const sourceOf = (name: string) => {
+    const changed = { handle, order: order.scope === 'own' ? { ...order, scope: name } : order };
+    return [name, { provider: standardWebhooks(), on: { changed } }] as const;
+  };
+  const sources = defineSources(
+    Object.fromEntries((order.scope === undefined ? ['a'] : ['a', 'b', 'c']).map(sourceOf)),
+  );
   return async (ids: string, type = 'changed', tenant?: string): Promise<string> => {
     const outcomes: string[] = [];
     for (const id of ids.split(' ')) {
-      const rule = { orderPeers: sources.get(id.charAt(0))?.rules.get('changed')?.orderPeers, handle, order };
+      const { orderPeers } = sources.get(id.charAt(0))?.rules.get('changed') ?? expect.unreachable();
+      const rule = { ...sourceOf(id.charAt(0))[1].on.changed, orderPeers };
       const sequence = Number.parseInt(id.slice(1), 10);
       outcomes.push(
         (await f.send(rule, { id, source: forTenant(id.charAt(0), tenant), sequence, event: { types: [type] } })).kind,
@@ -56,33 +64,17 @@ async function reset(f: StoreFixture, key: string): Promise<void> {
 const earlierIds = [{ eventId: 'old', idRule: 2, onOtherBody: 'ambiguous' }] as const;
 
 describeStores({
-  async 'applies an event of an unrelated source after 15 uncounted minutes, however often it is resent'(f) {
-    const send = deploy(f, { twins: false });
+  async 'orders the sources of one scope together'(f) {
+    const send = deploy(f, { twins: true, scope: 'billing' });
 
-    expect(await send('a7 b3')).toBe('processed retry-later');
-    f.clock.advance(15 * MINUTE - 1);
-    expect(await send('b3 b3 b3')).toBe('retry-later retry-later retry-later');
-    f.clock.advance(1);
-
-    expect(await send('b3 b2 c5')).toBe('processed superseded retry-later');
-    expect(f.warnings.filter(({ message }) => message.includes('order.scope'))).toHaveLength(2);
+    expect(await send('a2 b1 b2 b4 a3 c3')).toBe('processed superseded superseded processed superseded superseded');
   },
 
-  async 'supersedes in both directions once a source has lost a twin to the other'(f) {
-    const send = deploy(f, { twins: true });
+  async 'applies the lower version of a source in another scope at once, and keeps each stored sequence'(f) {
+    await deploy(f, { twins: false })('a7');
+    const send = deploy(f, { twins: false, scope: 'own' });
 
-    expect(await send('a2 b1 b2 b1')).toBe('processed retry-later duplicate superseded');
-    expect(await send('b4 a3 c3')).toBe('processed superseded retry-later');
-  },
-
-  async 'orders related sources while an unrelated one holds the default sequence'(f) {
-    const send = deploy(f, { twins: true });
-
-    expect(await send('a2 b2 c9 b1')).toBe('processed duplicate processed superseded');
-  },
-
-  async 'supersedes between Stripe sources at once'(f) {
-    expect(await deploy(f, { twins: true, isStripe: true })('a2 b1')).toBe('processed superseded');
+    expect(await send('b3 a6 b2 a8')).toBe('processed superseded superseded processed');
   },
 
   async 'keeps the order of twins when a scope is added or renamed'(f) {
@@ -104,15 +96,6 @@ describeStores({
       expect(await send(twin)).toBe('processed');
     }
     expect(await f.balance()).toBe(30);
-  },
-
-  async 'replays through a twin while an unrelated source holds the default sequence'(f) {
-    const send = deploy(f, { twins: true });
-    await send('a2 b2 c9');
-    await f.clear('b#b2');
-    await f.clear('also:#change-2');
-
-    expect(await send('b2')).toBe('processed');
   },
 
   async 'supersedes a replayed tie that is not a twin'(f) {
@@ -144,16 +127,6 @@ describeStores({
     await f.clear('a#a6');
 
     expect(await send('a5 a6 b8 a7')).toBe('superseded processed processed superseded');
-  },
-
-  async 'resets the default scope together with the sequence of the source'(f) {
-    const send = deploy(f, { twins: true, isStripe: true });
-    await send('a50 a6');
-
-    await reset(f, 'a#a6');
-    await f.clear('a#a6');
-
-    expect(await send('a6 a7 b9 a8')).toBe('processed processed processed superseded');
   },
 
   async 'resets the sequences of one tenant only'(f) {

@@ -20,13 +20,20 @@ const findTenant = (): never => {
   throw new Error('findTenant was called');
 };
 
+/** Gives a rule whose `order` has no scope one of its own, because only one source may lack it. */
+function scopedAs(scope: string, definition: Definition): Definition {
+  const { paid } = definition.on;
+  if (typeof paid === 'function' || paid.order === undefined) return definition;
+  return { ...definition, on: { paid: { ...paid, order: { scope, ...paid.order } } } };
+}
+
 /** `shop` and `market` have tenants, and `plain` has none. All three have the same definition. */
 export const tenantSources = (definition: Definition, hooks?: HandlerOptions): Sources =>
   defineSources(
     {
       shop: { ...definition, provider, findTenant },
-      market: { ...definition, provider, findTenant },
-      plain: { ...definition, provider },
+      market: { ...scopedAs('market', definition), provider, findTenant },
+      plain: { ...scopedAs('plain', definition), provider },
     },
     hooks,
   );

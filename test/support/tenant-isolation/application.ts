@@ -65,32 +65,34 @@ export function defineApplication(store: JournalStore, keys: OuterKey[]) {
   });
   const order: OrderRule<Entry> = { resource: ({ body }) => body.name, sequence: ({ body }) => body.version };
   const published = publish<Entry>(['bus', 'fifo'], { group: ({ body }) => body.name });
-  const on = {
+  const on = (scope?: string) => ({
     plain: handle,
-    ordered: { order, handle },
+    ordered: { order: { ...order, ...(scope && { scope }) }, handle },
     scoped: { order: { ...order, scope: 'orders' }, handle },
     locked: { serialize: order.resource, handle },
     twin: handle,
-    orderedTwin: { order, handle },
-  };
+    orderedTwin: { order: { ...order, scope: 'twins' }, handle },
+  });
   const options = { header: 'x-signature', id: '$.id', type: '$.type', redelivers: true } as const;
-  const single = { provider: hmac(options), on };
-  const batches = { provider: hmac({ ...options, batch: '$' }), process: 'inline', on } as const;
+  const single = (scope?: string) => ({ provider: hmac(options), on: on(scope) });
+  const batches = (scope: string) =>
+    ({ provider: hmac({ ...options, batch: '$' }), process: 'inline', on: on(scope) }) as const;
   // A source cannot mix ordered SQL handlers with `publish`.
-  const relay = {
-    provider: hmac(options),
-    process: 'inline',
-    on: { published, orderedPublished: { order, handle: published } },
-  } as const;
+  const relay = (scope: string) =>
+    ({
+      provider: hmac(options),
+      process: 'inline',
+      on: { published, orderedPublished: { order: { ...order, scope }, handle: published } },
+    }) as const;
   const findTenant = (id: string) => ({ id, secrets: [`secret of ${id}`] });
   return {
     sources: defineSources({
-      shop: { ...single, findTenant },
-      'shop-batches': { ...batches, findTenant },
-      'shop-relay': { ...relay, findTenant },
-      own: single,
-      'own-batches': batches,
-      'own-relay': relay,
+      shop: { ...single(), findTenant },
+      'shop-batches': { ...batches('batches'), findTenant },
+      'shop-relay': { ...relay('relay'), findTenant },
+      own: single('own'),
+      'own-batches': batches('own-batches'),
+      'own-relay': relay('own-relay'),
     }),
     consumer: onceConsumer({ consumed, published: publish('fifo') }),
   };

@@ -318,3 +318,31 @@ describe('the event types that a preset suggests', () => {
     );
   });
 });
+
+describe('sources with order', () => {
+  const ordered = (...scopes: (string | undefined)[]) =>
+    defineSources(
+      Object.fromEntries(
+        scopes.map((scope, n) => {
+          const order = { resource, sequence, ...(scope && { scope }) };
+          return [
+            `shop-${n}`,
+            { provider: stripe(), on: { a: { order, handle: handler }, b: { order, handle: handler } } },
+          ];
+        }),
+      ),
+    );
+
+  it('are refused if two have no scope, and the error names those two', () => {
+    expect(() => ordered(undefined, 'billing', undefined)).toThrow(
+      /^sources "shop-0", "shop-2" have order without scope.*Keep the names/,
+    );
+  });
+
+  it.each([[[undefined]], [[undefined, 'billing']], [['billing', 'billing']], [['eu', 'us']]])(
+    'are accepted with the scopes %j',
+    (scopes) => {
+      expect(ordered(...scopes).size).toBe(scopes.length);
+    },
+  );
+});

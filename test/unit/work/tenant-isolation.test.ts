@@ -14,7 +14,6 @@ describe('order', () => {
   it.each([
     ['its source', { handle: nothing, order }],
     ['a scope', { handle: nothing, order: { ...order, scope: 'orders' } }],
-    ['the default scope', { handle: named, order }],
   ])('in %s supersedes only the events of the same tenant', async (_, paid) => {
     const { run } = await aTenantWorker(tenantSources({ on: { paid } }));
 
@@ -39,17 +38,6 @@ describe('order', () => {
 
     const outcomes = [await run('shop/acme', 'e2', { version: 1 }), await run('shop/bolt', 'e2', { version: 1 })];
     expect(outcomes).toEqual(['superseded', 'processed']);
-  });
-
-  it('relates two sources only for the tenant whose twins they delivered', async () => {
-    const { run } = await aTenantWorker(tenantSources({ on: { paid: { handle: named, order } } }));
-    await run('shop/acme', 'e1', { version: 1 });
-    await run('market/acme', 'e1', { version: 1 });
-    for (const tenant of ['acme', 'bolt']) await run(`shop/${tenant}`, 'e3', { version: 3 });
-
-    const outcomes = [await run('market/acme', 'e2', { version: 2 }), await run('market/bolt', 'e2', { version: 2 })];
-
-    expect(outcomes).toEqual(['superseded', 'retry-later']);
   });
 });
 

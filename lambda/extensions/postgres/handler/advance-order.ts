@@ -20,9 +20,9 @@ export async function advanceOrder(
   change: OrderedChange,
 ): Promise<OutOfOrder | undefined> {
   const { deps, claim, invocation } = attempt;
-  const { order, alsoOnce } = change;
+  const { order } = change;
   const results = new Map<string, 'created' | 'advanced' | 'stale'>();
-  for (const { key, holder } of sequencesOf(claim.event, order, alsoOnce)) {
+  for (const { key, holder } of sequencesOf(claim.event, order)) {
     results.set(key, await store.advanceSequence(key, holder, order));
   }
   if ([...results.values()].every((result) => result === 'advanced')) return undefined;
@@ -49,7 +49,7 @@ export async function advanceOrder(
   const decision = await decideOrder(attempt, change, read);
   if (decision.kind !== 'in-order') return stopOf(decision);
   // The stale sequence rows cannot have changed since they were read, because a rejected upsert still locks its row.
-  for (const { key, holder } of sequencesOf(claim.event, decision.order, alsoOnce)) {
+  for (const { key, holder } of sequencesOf(claim.event, order)) {
     if (results.get(key) !== 'stale') continue;
     await store.setSequence(key, holder, order.sequence);
     const resetAt = resets.get(key);

@@ -26,7 +26,6 @@ async function twoTenants() {
         failing: () => Promise.reject(new Error('the ledger is closed')),
         updated: ordered(),
         scoped: ordered('orders'),
-        named: { ...ordered(), handle: async ({ id }, work) => void work.alsoOnce(id) },
       },
     },
   });
@@ -147,10 +146,9 @@ describe('inbox', () => {
 });
 
 describe.each([
-  ['updated', 'mall', 'mall'],
-  ['scoped', 'scope:orders', 'mall'],
-  ['named', 'also:', 'also:'],
-])('the sequence of the rule %s', (type, prefix, holder) => {
+  ['updated', 'mall'],
+  ['scoped', 'scope:orders'],
+])('the sequence of the rule %s', (type, prefix) => {
   async function frozen() {
     const h = await twoTenants();
     for (const version of [50, 6]) await h.both(`e${version}`, type, { version });
@@ -166,7 +164,7 @@ describe.each([
     expect(notes).toContain('events replay mall/acme e6');
     expect(await h.json(`sequence show ${prefix} o7 --tenant acme`)).toMatchObject([{ tenant: 'acme', sequence: '6' }]);
     expect(await h.json(`sequence show ${prefix}/acme2 o7`)).toMatchObject([
-      { sequence: '50', holder: `${holder}/acme2#e50`, resets: [] },
+      { sequence: '50', holder: 'mall/acme2#e50', resets: [] },
     ]);
   });
 

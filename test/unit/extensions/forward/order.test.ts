@@ -24,8 +24,11 @@ async function anOrderedRoute(options: Partial<OrderRule> = {}) {
   const handle = forward(route.url, { secret: 'app' });
   const sourcesWith = (more: Partial<OrderRule>) => {
     const order: OrderRule = { resource: () => 'sub_1', sequence: ({ id }) => Number.parseInt(id, 10), ...more };
-    const source = { provider: hmac(SHOP), on: { paid: { handle, order, retryFor: hours(1) }, other: handle } };
-    return defineSources({ a: source, b: source });
+    const source = (order: OrderRule) => ({
+      provider: hmac(SHOP),
+      on: { paid: { handle, order, retryFor: hours(1) }, other: handle },
+    });
+    return defineSources({ a: source(order), b: source({ scope: 'unrelated', ...order }) });
   };
   const h = await createTestSystem({ sources: sourcesWith(options) });
   const send = (id: string, source = 'a', type = 'paid') => h.deliver(id, type, {}, source).then(() => h.workAll());
