@@ -12,20 +12,24 @@ import { type Finding, ok, skip, warn } from './check.ts';
 /** Ten pages of history, so that a source which ignores most of its events does not slow every run. */
 const MAX_READ = 1000;
 
-/** Finds ignored events that have a handler by now. They were acknowledged, so no provider retries them. */
+/**
+ * Lists the types of ignored events, and warns about those that have a handler by now. They were acknowledged, so no
+ * provider retries them. Only history has their types, because a metric's dimensions are billed.
+ */
 export async function checkBackfill(check: string, given: EventServices): Promise<readonly Finding[]> {
   if (given.history === undefined) return [];
   const services = requireHistory(given);
   const sources = await deployedSources(services.deployment);
-  if (sources === undefined) return [skip(check, 'not checked: the deployed handlers are unknown')];
-  const window = (await deployedWindow(await services.deployment.inspection())) ?? 'forever';
-  const found = new Map<string, string[]>();
+  const window = sources && ((await deployedWindow(await services.deployment.inspection())) ?? 'forever');
+  const [ignored, eligible]: [TypesBySource, TypesBySource] = [new Map(), new Map()];
   let [read, scope] = [0, ''];
   for await (const { events, examined, cursor } of searchHistory(services, { status: 'ignored', hidesProbes: true })) {
     for (const { record } of events) {
-      if ((await backfillVerdictOf(record, sources, window, services)) !== 'eligible') continue;
       const source = withoutTenant(splitKey(record.key).source);
-      found.set(source, [...(found.get(source) ?? []), record.types[0]]);
+      const addTo = (found: TypesBySource) => found.set(source, [...(found.get(source) ?? []), record.types[0]]);
+      addTo(ignored);
+      if (sources === undefined || window === undefined) continue;
+      if ((await backfillVerdictOf(record, sources, window, services)) === 'eligible') addTo(eligible);
     }
     read += examined;
     if (read >= MAX_READ && cursor !== undefined) {
@@ -33,11 +37,21 @@ export async function checkBackfill(check: string, given: EventServices): Promis
       break;
     }
   }
-  if (found.size === 0) return [ok(check, `no ignored event can be backfilled${scope}`)];
-  return [...found].map(([source, types]) => {
-    const counts = [...new Set(types)].map((type) => `${type}: ${types.filter((each) => each === type).length}`);
-    const what = `${plural(types.length, 'ignored event')} (${printable(counts.join(', '))})${scope}`;
+  const listed = [...ignored].map(([source, types]) =>
+    ok(`ignored types of ${source}`, `${plural(types.length, 'event')} in history (${countEach(types)})${scope}`),
+  );
+  if (sources === undefined) return [...listed, skip(check, 'not checked: the deployed handlers are unknown')];
+  if (eligible.size === 0) return [...listed, ok(check, `no ignored event can be backfilled${scope}`)];
+  const warnings = [...eligible].map(([source, types]) => {
+    const what = `${plural(types.length, 'ignored event')} (${countEach(types)})${scope}`;
     const advice = `Unless you made their changes in another way, run: ${suggest(`events backfill --source ${source}`)}`;
     return warn(`${check} of ${source}`, `a handler now exists for ${what}. ${advice}`);
   });
+  return [...listed, ...warnings];
 }
+
+/** The type of each event. */
+type TypesBySource = Map<string, readonly string[]>;
+
+const countEach = (types: readonly string[]): string =>
+  printable([...new Set(types)].map((type) => `${type}: ${types.filter((each) => each === type).length}`).join(', '));

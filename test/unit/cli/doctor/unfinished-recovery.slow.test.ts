@@ -121,6 +121,16 @@ describe("doctor's check for events to backfill", () => {
     expect([await h.effects(), await findings(h)]).toEqual([3, NONE]);
   });
 
+  it('lists each ignored type with its count, whether or not it has a handler', async () => {
+    const h = await createTestSystem();
+    const listed = async () => (await doctor(h, /^\w+ +ignored types/)).lines;
+    expect(await listed()).toEqual([]);
+
+    for (const [n, type] of ['refunded', 'refunded', 'settled'].entries()) await h.deliver(`e${n}`, type);
+
+    expect(await listed()).toEqual(['ok    ignored types of shop: 3 events in history (settled: 1, refunded: 2)']);
+  });
+
   it('prints one command for all tenants of a source', async () => {
     const h = await aTenantLedger();
     h.release('forgetful', { on });
