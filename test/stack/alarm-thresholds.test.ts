@@ -29,6 +29,7 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
   SignedButRejected: { quiet: [], firing: [1] },
   Parked: { quiet: [], firing: [1] },
   EventsDlq: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 0, 0] },
+  EventWarnings: { quiet: [], firing: [1] },
   Failed: { quiet: [], firing: [1] },
   ReceiveErrors: { quiet: [0, 0, 0], firing: [0, 0, 1] },
   ReceiveThrottles: { quiet: [0, 0, 0], firing: [0, 0, 1] },

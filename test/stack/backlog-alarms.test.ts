@@ -109,6 +109,48 @@ describe('EventsQueueRetention', () => {
   });
 });
 
+describe('OutboxUnread', () => {
+  /** Whether it fires after `minutes`. Each metric of the outbox queue has one value for each minute, or no data. */
+  function firesAfter(minutes: number, metrics: Readonly<Record<string, (minute: number) => number | undefined>>) {
+    const valuesOf = ({ name, dimensions }: Metric): readonly MetricValue[] =>
+      Array.from({ length: minutes }, (_, n) => n + 1).flatMap((minute) => {
+        const value = dimensions['QueueName']?.includes('outbox') ? metrics[name]?.(minute) : undefined;
+        return value === undefined ? [] : [{ atMs: minute * MINUTE, value }];
+      });
+    return firesAt(alarms.get('OutboxUnread') ?? expect.fail('there is no alarm'), valuesOf, minutes * MINUTE);
+  }
+  const waiting = { ApproximateNumberOfMessagesVisible: () => 3 };
+
+  it('fires when messages have waited for an hour without a reader, and clears when one starts', () => {
+    const withReader = { ...waiting, NumberOfMessagesReceived: (minute: number) => (minute > 60 ? 1 : 0) };
+
+    expect([firesAfter(55, waiting), firesAfter(60, waiting)]).toEqual([false, true]);
+    expect([firesAfter(60, withReader), firesAfter(61, withReader)]).toEqual([true, false]);
+  });
+
+  it.each([
+    ['a queue without a reader or messages', { ApproximateNumberOfMessagesVisible: () => 0 }],
+    ['a FIFO group behind a message that is retried', { ...waiting, NumberOfEmptyReceives: () => 15 }],
+    ['a backlog behind a rate limit', { ...waiting, NumberOfMessagesReceived: () => 60 }],
+    [
+      'a reader that runs every half hour',
+      { ...waiting, NumberOfMessagesReceived: (n: number) => Number(n % 30 === 0) },
+    ],
+  ])('stays quiet for 20 hours for %s', (_case, metrics) => {
+    for (const hour of [1, 2, 20]) expect(firesAfter(hour * 60, metrics)).toBe(false);
+  });
+
+  it("stays quiet while a paused worker's events wait", async () => {
+    const { queues, clock } = await createTestSystem({ isOff: true });
+    const { pass, fires } = watch({ queues, clock });
+    queues.put(EVENTS, '{}');
+
+    await pass(hours(2), MINUTE);
+
+    expect([fires('EventsQueueAge'), fires('OutboxUnread')]).toEqual([true, false]);
+  });
+});
+
 describe('OutboxQueueRetention', () => {
   it('fires when a message has not been read for a week, and clears once it is', async () => {
     const { queues, clock } = await createTestSystem({ isOff: true });

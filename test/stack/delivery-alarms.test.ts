@@ -120,11 +120,15 @@ describe('the SignedButRejected alarm', () => {
 describe('the EventWarnings alarm', () => {
   const written = collectWrittenLines();
 
+  it('is omitted with alarmOnWarnings: false', () => {
+    expect(resolvedAlarms(aStack({ context: { alarmOnWarnings: false } })).has('EventWarnings')).toBe(false);
+  });
+
   it.each([
     ['fires for an event with a warning', { statusCode: 500 }, true],
     ['stays quiet for an event without one', undefined, false],
   ])('%s', async (_what, result, fires) => {
-    const built = aStack({ context: { alarmOnWarnings: true } });
+    const built = aStack();
     const telemetry = createTelemetry(`Oncehook/${built.stack.stackName}`);
     const warning = defineSources({ stripe: { provider: stripe(), on: { paid: async () => result } } });
     const receiver = await createReceiver(warning, SECRETS, undefined, undefined, { telemetry });

@@ -1,5 +1,5 @@
 import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
-import { Annotations, App, RemovalPolicy, Stack } from 'aws-cdk-lib/core';
+import { App, RemovalPolicy, Stack } from 'aws-cdk-lib/core';
 import { Oncehook } from 'oncehook/cdk';
 
 const app = new App();
@@ -12,9 +12,6 @@ const stack = new Stack(app, stackNames[stage]);
 export const removalPolicy: RemovalPolicy = stage === 'live' ? RemovalPolicy.RETAIN : RemovalPolicy.DESTROY;
 
 const alarmEmail: string | undefined = app.node.tryGetContext('alarmEmail') || undefined;
-if (stage === 'live' && alarmEmail === undefined) {
-  Annotations.of(stack).addWarningV2('alarmEmail', 'Alarms notify nobody. Set alarmEmail in cdk.json.');
-}
 
 const accounts = new TableV2(stack, 'Accounts', {
   partitionKey: { name: 'accountId', type: AttributeType.STRING },
@@ -28,7 +25,6 @@ export const hooks = new Oncehook(stack, 'Oncehook', {
   tables: { accounts },
   environment: { STAGE: stage },
   alarmEmail,
-  alarmOnWarnings: stage === 'live',
   removalPolicy,
   // Stripe can resend an event for 30 days, and support may need to look back one billing cycle.
   dedupWindowDays: 35,
