@@ -9,7 +9,7 @@ import { startTestAws } from '../support/start-test-aws.ts';
 const SOURCES = `
   import { defineSources, onceConsumer, standardWebhooks } from 'oncehook';
   const on = { 'order.paid': async (_event, work) => work.emit('mail', {}) };
-  export const sources = defineSources({ shop: { provider: standardWebhooks(), on } }, { strictLevel: 2 });
+  export const sources = defineSources({ shop: { provider: standardWebhooks(), on } });
 `;
 
 /** Returns the emulator's warnings about the consumer, at its start and after two messages. */
@@ -37,9 +37,9 @@ it('warns once, at the first message, that the entry module exports no consumer'
   expect(await warningsWith('')).toEqual({ atStart: [], later: [expect.stringContaining('exports no consumer')] });
 });
 
-it('warns once, at its start, that only the sources are strict', async () => {
+it('does not warn if it exports one', async () => {
   expect(await warningsWith('export const consumer = onceConsumer(async () => {});')).toEqual({
-    atStart: [expect.stringContaining('the sources are strict, but the consumer is not')],
+    atStart: [],
     later: [],
   });
 });

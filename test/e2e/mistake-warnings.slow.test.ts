@@ -12,7 +12,7 @@ const SOURCES = `import { defineSources, standardWebhooks, tables } from 'onceho
     text: ordered('2026-11-30T10:00:00Z'),
     seconds: ordered(1800000000),
   };
-  export const sources = defineSources({ shop: { provider: standardWebhooks(), on } }, { strictLevel: 2 });
+  export const sources = defineSources({ shop: { provider: standardWebhooks(), on } });
 `;
 
 let started: Awaited<ReturnType<typeof startWithEntry>>;

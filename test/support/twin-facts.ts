@@ -58,7 +58,7 @@ export async function aTwinLedger(books: Books) {
       on: { paid: { handle: books.handlerOf(name), ...(order && { order }) } },
       ...source,
     };
-    h.deploySources(defineSources({ ledger }, { strict: true, ...options }));
+    h.deploySources(defineSources({ ledger }, options));
   };
   deploy(byOrder);
   const rowOf = async (id: string) => (await h.stage.items('inbox')).find((row) => row['id'] === `ledger#${id}`);
@@ -98,13 +98,12 @@ export function describeFacts(title: string, openBooks: () => Promise<Books>): v
         { a: -10 },
       ],
       [
-        'three sessions without an ID',
-        ['a', 'b', 'c'].map((shop) => ({ ...A, shop, order: null })),
+        'three sessions with an empty ID',
+        ['a', 'b', 'c'].map((shop) => ({ ...A, shop, order: '' })),
         ['parked', 'parked'],
         { a: 100 },
         { a: 100 },
       ],
-      ['a session named while unpaid', [{ ...A, isPaid: false }, A], ['processed'], { a: 100 }, {}],
     ])('%s', (_input, payments, later, balances, withoutFacts) => {
       async function sendAll(more: Partial<Payment>) {
         const h = await open();
@@ -120,6 +119,13 @@ export function describeFacts(title: string, openBooks: () => Promise<Books>): v
       it('skips the later events without facts', async () => {
         expect(await sendAll({ facts: null })).toEqual([later.map(() => 'superseded'), withoutFacts, 0]);
       });
+    });
+
+    it.each([{}, { facts: null }])('credits a session that was named while unpaid, given %j', async (more) => {
+      const h = await open();
+      await h.pay('unpaid', { ...A, isPaid: false, ...more });
+
+      expect([await h.pay('paid', { ...A, ...more }), await h.balances()]).toEqual(['processed', { a: 100 }]);
     });
 
     it.each<[Facts | null, Facts | null, string]>([

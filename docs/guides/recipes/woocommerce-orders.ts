@@ -33,4 +33,4 @@ export const sources = defineSources({
     },
     on: { 'order.created': creditOrder, 'order.updated': creditOrder },
   },
-}, { strictLevel: 2 });
+});

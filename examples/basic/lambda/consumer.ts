@@ -22,4 +22,4 @@ const sendReceipt: MessageHandler<Topics['receipt.requested']> = async ({ payloa
   console.log(`Receipt for ${payload.account}: ${payload.amount} ${payload.currency}`);
 };
 
-export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20), strictLevel: 2 });
+export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20) });

@@ -5,14 +5,10 @@ import { creditInvoice } from './handlers/credit-invoice.ts';
 export { consumer } from './consumer.ts';
 
 /** Webhook sources and their handlers. Each key is the last segment of the source's URL. */
-export const sources = defineSources(
-  {
-    stripe: {
-      provider: stripe<Stripe.Event>({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
-      retryFor: hours(20),
-      on: { 'invoice.paid': creditInvoice },
-    },
+export const sources = defineSources({
+  stripe: {
+    provider: stripe<Stripe.Event>({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
+    retryFor: hours(20),
+    on: { 'invoice.paid': creditInvoice },
   },
-  // A handler commits nothing after a mistake such as a key built from `undefined`, or a failed step that it caught.
-  { strictLevel: 2 },
-);
+});

@@ -4,11 +4,12 @@ import type { Work } from './handler.ts';
 export const VERBATIM: unique symbol = /* @__PURE__ */ Symbol.for('oncehook.verbatim');
 
 /**
- * Returns `text`, and allows its words in all this event's keys and names under `strictLevel: 2`, even if one is "null".
+ * Returns `text`, and allows its words in all this event's keys and names, even if one is "null".
  * Text from the event, `work.get`, `work.query` or a step's result is already allowed, so use this for other text, such
  * as a SQL result, a decoded value or a message's group. A value that is not a string allows nothing.
  *
- * The level checks item keys, step and `alsoOnce` names, `order.resource` and `serialize` keys.
+ * Without it, an event is parked if an item's key, or the name of a step or of `alsoOnce`, contains `undefined`, `null`,
+ * `NaN` or `[object …]`.
  *
  * @example const Key = { id: `USER#${verbatim(work, profile.login)}` };
  */

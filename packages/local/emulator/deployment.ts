@@ -22,7 +22,6 @@ import type { Receiver, SourceDescription } from '../stack/template/receiver.ts'
 import { createResolver, placeholderValue } from '../stack/template/resolver.ts';
 import { readStackSpec } from '../stack/template/stack-spec.ts';
 import { importedTable, type TableKeys, type TableSpec } from '../stack/template/table-specs.ts';
-import { LAX_CONSUMER } from './consumer-notices.ts';
 
 export interface DeploymentDeps {
   /** The account, region and URLs that the functions use. */
@@ -136,7 +135,6 @@ export function createDeployment({
       const spec = inspectPort === undefined ? declared : withInspector(declared, inspectPort);
       names = readStackNames(receiver, createResolver(template, location, placeholderValue));
       for (const warning of [...spec.warnings, ...(receiver.warnings ?? [])]) onWarning(warning);
-      if (receiver.hasLaxConsumer === true) onWarning(LAX_CONSUMER);
       await makeTables(isEmbedded ? spec.tables.map((table) => withoutUnknownIndexes(table, onWarning)) : spec.tables);
       await sqs.createQueues(spec.queues);
       await s3.createBuckets(spec.buckets);

@@ -21,19 +21,14 @@ async function anInvoicer(kind: 'event' | 'message', prepare: Prepare) {
     void (await PG.credit(work.tx, 'ann', 1));
   const emit: Handler = async (_event, work) => work.emit('invoice', {});
   const paid = kind === 'event' ? db.handler({ prepare, apply }) : emit;
-  const warnings: string[] = [];
   const pipeline = await createPipeline(
     defineSources({ shop: { provider: standardWebhooks(), on: { paid } } }),
     db.consumer({ invoice: { rateLimit: { perSecond: 1 / 5 }, handle: { prepare, apply } } }),
     undefined,
-    {
-      invocationMs: 30_000,
-      telemetry: { messageEnded: (_name, outcome) => void warnings.push(...(Object(outcome).warnings ?? [])) },
-    },
+    { invocationMs: 30_000 },
   );
   return {
     ...pipeline,
-    warnings,
     /** Delivers the events, and returns the balance two minutes later. */
     async run(ids: string): Promise<unknown> {
       for (const id of ids) await pipeline.deliver('shop', id, { type: 'paid' });
@@ -68,12 +63,4 @@ describe.each(['event', 'message'] as const)("the retry of a SQL %s waits a minu
 
     expect([await shop.run('a'), invoices.length]).toEqual([1, 1]);
   });
-});
-
-it('reports a lookup that returns null in each message, also after a wait for a slot', async () => {
-  const shop = await anInvoicer('message', (_input, work) =>
-    work.step('invoice', async () => null, { alreadyDone: async () => null }),
-  );
-
-  expect([await shop.run('abc'), shop.warnings]).toEqual([3, Array(3).fill('failed-call')]);
 });

@@ -16,8 +16,13 @@ type Prepare = (work: entry.PrepareWork) => Promise<unknown>;
 /** An instance of a class cannot be copied, so a rerun of the transaction starts from `prepare`. */
 class Receipt {}
 
-/** Sends an event until it is processed. Its transaction fails once, as `failure` says. */
-async function apply(f: Fixture, prepare: Prepare, failure: 'none' | 'retry' | 'rerun' | 'rerun from prepare') {
+/** Sends an event until it has ended with the `expected` outcome and balance. Its transaction fails once, as `failure` says. */
+async function apply(
+  f: Fixture,
+  prepare: Prepare,
+  failure: 'none' | 'retry' | 'rerun' | 'rerun from prepare',
+  expected = ['processed', 10],
+) {
   const failOnce = failingOnce();
   const handle = f.db.handler({
     prepare: (_event, work) => prepare(work).then(() => (failure === 'rerun from prepare' ? new Receipt() : 1)),
@@ -27,10 +32,10 @@ async function apply(f: Fixture, prepare: Prepare, failure: 'none' | 'retry' | '
       else if (failure !== 'none') await failOnce().catch(() => f.library.raw(work.tx, SERIALIZATION_FAILURE));
     },
   });
-  const rule = { handle, strictLevel: 2 };
+  const rule = { handle };
   if (failure === 'retry') expect((await f.send(rule)).kind).toBe('failed');
   const outcome = await f.send(rule);
-  expect([outcome.kind, await f.balance()]).toEqual(['processed', 10]);
+  expect([outcome.kind, await f.balance()]).toEqual(expected);
   return {
     warnings: Object(outcome).warnings ?? [],
     logged: f.warnings.flatMap(({ fields }) => fields['warning'] ?? []),
@@ -51,18 +56,14 @@ describe.each(['none', 'retry', 'rerun', 'rerun from prepare'] as const)('with t
     }),
   );
 
-  it('alsoOnce inside a step raises work-in-step', () =>
+  it('alsoOnce inside a step parks only a run that skips the step', () =>
     onServer(async (f) => {
-      const { warnings } = await apply(f, (work) => work.step('pay', async () => work.alsoOnce('paid:1')), failure);
+      const skipsStep = failure === 'retry' || failure === 'rerun from prepare';
+      const prepare: Prepare = (work) => work.step('pay', async () => work.alsoOnce('paid:1'));
 
-      expect(warnings).toContain('work-in-step');
-    }));
+      const { warnings } = await apply(f, prepare, failure, skipsStep ? ['parked', 0] : ['processed', 10]);
 
-  it('an alreadyDone that returns null raises failed-call', () =>
-    onServer(async (f) => {
-      const prepare: Prepare = (work) => work.step<unknown>('pay', none, { alreadyDone: async () => null });
-
-      expect((await apply(f, prepare, failure)).warnings).toEqual(['failed-call']);
+      expect(warnings.includes('work-in-step')).toBe(!skipsStep);
     }));
 
   it('a step with a random name raises unused-step if it ran twice', () =>

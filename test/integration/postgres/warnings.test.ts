@@ -99,14 +99,13 @@ describe('a forwarded event', () => {
 it("reports a consumer's warnings, and runs its afterCommit function", async () => {
   const pool = ambient(aPool());
   const consumer = postgres(() => fromPg(pool)).consumer(async () => {
-    await caught(pool.query('table missing'));
     await afterCommit(() => Promise.reject(new Error('cache is down')));
   });
 
   expect(await lastOutcome(async (_event, work) => work.emit('paid', null), { consumer })).toMatchObject({
     source: 'outbox:',
     outcome: 'processed',
-    warnings: ['caught-error', 'after-commit-failed'],
+    warnings: ['after-commit-failed'],
   });
 });
 

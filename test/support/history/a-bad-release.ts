@@ -1,5 +1,12 @@
 import { hours } from '../../../lambda/core/time.ts';
-import { defineSources, type Handler, hmac, type Source, type SourceDefinition } from '../../../lambda/oncehook.ts';
+import {
+  defineSources,
+  type Handler,
+  type HandlerOptions,
+  hmac,
+  type Source,
+  type SourceDefinition,
+} from '../../../lambda/oncehook.ts';
 import { TABLES } from '../config.ts';
 import { SHOP } from '../flows/a-receiver.ts';
 import { createTestSystem } from './test-system.ts';
@@ -18,14 +25,14 @@ type Definition = Partial<SourceDefinition<Readonly<Record<string, unknown>>>>;
 /** The receiver, worker and CLI with history, and a source `ledger` that the test deploys in named releases. */
 export async function aLedger(options: Parameters<typeof createTestSystem>[0] = {}) {
   const tags = ({ body }: { readonly body: unknown }): string[] => [Object(body).customer];
-  const define = (definition: Definition) =>
-    defineSources({ ledger: { provider: hmac(SHOP), on: { paid: credit(1) }, tags, ...definition } });
+  const define = (definition: Definition, handlerOptions?: HandlerOptions) =>
+    defineSources({ ledger: { provider: hmac(SHOP), on: { paid: credit(1) }, tags, ...definition } }, handlerOptions);
   const h = await createTestSystem({ ...options, sources: define({}) });
   const deployed = (await h.deployment.sources()) as Map<string, Source>;
   return {
     ...h,
-    release(name: string, definition: Definition = {}): void {
-      for (const [key, source] of define(definition)) deployed.set(key, source);
+    release(name: string, definition: Definition = {}, handlerOptions?: HandlerOptions): void {
+      for (const [key, source] of define(definition, handlerOptions)) deployed.set(key, source);
       h.setRelease(name);
       h.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: '14', ONCEHOOK_RELEASE: name });
     },

@@ -41,10 +41,9 @@ export async function createEndpoint(
   repair: Handler,
   faults: Faults,
 ): Promise<Endpoint> {
-  const repairs = defineSources(
-    { corrections: { provider: stripe(), olderThanWindow: 'process', on: { '*': repair } } },
-    { strictLevel: 2 },
-  );
+  const repairs = defineSources({
+    corrections: { provider: stripe(), olderThanWindow: 'process', on: { '*': repair } },
+  });
   const receipts: object[] = [];
   const warnings: string[] = [];
   let lastError = '';

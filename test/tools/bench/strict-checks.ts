@@ -1,4 +1,4 @@
-/** Shows that the checks of `strictLevel: 2` take time in proportion to the body, and not to the number of keys. */
+/** Shows that the checks of keys take time in proportion to the body, and not to the number of keys. */
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
 import { printHeading, printRow } from './budget.ts';
@@ -23,12 +23,12 @@ async function measureMs(body: unknown, keys: number): Promise<number> {
     for (let n = 0; n < keys; n += 1) work.write({ Delete: { TableName: 'accounts', Key: { id: `null#${n}` } } });
     ms = performance.now() - start;
   };
-  const { outcome, error } = await attempt(handle, { body }, { strictLevel: 2 });
+  const { outcome, error } = await attempt(handle, { body });
   if (outcome !== 'committed') throw error;
   return ms;
 }
 
-printHeading('`strictLevel: 2`');
+printHeading('Checks of keys');
 for (const [shape, bodyOf] of Object.entries(BODIES)) {
   const [small, large] = [bodyOf(MIB / 4), bodyOf(4 * MIB)];
   const round = async () => ({

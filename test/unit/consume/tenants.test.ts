@@ -21,7 +21,10 @@ it.each([
 });
 
 it("a consumer's alsoOnce name belongs to the message's tenant", async () => {
-  const consumer = await aConsumer(async (_, work) => work.alsoOnce('mail-o7'));
+  const consumer = await aConsumer(async (_, work) => {
+    work.alsoOnce('mail-o7');
+    await work.step('mail', async () => {});
+  });
 
   for (const id of ['plain#1#1', 'shop/acme#1#1', 'shop/bolt#1#1', 'market/acme#2#1']) consumer.put({ id });
   await consumer.round();

@@ -32,12 +32,9 @@ const inverted: EventRule<{ isMember: boolean }> = {
 };
 
 const sourcesWith = (rule: typeof inverted, moreRepairs = {}) =>
-  defineSources(
-    {
-      shop: { provider: stripe(), retryFor: hours(20), on: { [type]: rule }, repairs: { ...repairs, ...moreRepairs } },
-    },
-    { strictLevel: 2 },
-  );
+  defineSources({
+    shop: { provider: stripe(), retryFor: hours(20), on: { [type]: rule }, repairs: { ...repairs, ...moreRepairs } },
+  });
 
 const membership = (account: string, version: number, isMember: boolean, id = `${account}-${version}`) => ({
   id,

@@ -11,7 +11,7 @@ async function emitTo(name: string, globals: object) {
     loadSample<MessageHandler | { handle: MessageHandler }>(`export const ${name}`, globals)[name] ?? expect.fail();
   const topic = { ...(typeof sample === 'function' ? { handle: sample } : sample), rateLimit: { perSecond: 0.9 } };
   const emit: Handler = async (_event, work) => work.emit('topic', { account: 'ann', paymentId: 'p1' });
-  const consumer = onceConsumer({ topic }, { retryFor: hours(20), strictLevel: 2 });
+  const consumer = onceConsumer({ topic }, { retryFor: hours(20) });
   const receiver = await receiverOf(emit, {}, { consumer, tables: { accounts: { partitionKey: 'accountId' } } });
   receiver.seed('accounts', { accountId: 'ann', email: 'ann@example.com', isMember: true });
   await receiver.send('shop', EVENT);

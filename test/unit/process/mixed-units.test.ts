@@ -22,7 +22,7 @@ async function sendBoth(first: string | number, second: string | number) {
   const warn = vi.spyOn(console, 'warn').mockReturnValue();
   onTestFinished(() => warn.mockRestore());
   const on = { edited: orderedBy(1), push: orderedBy(1) };
-  const sources = defineSources({ code: { provider: standardWebhooks(), on } }, { strictLevel: 2 });
+  const sources = defineSources({ code: { provider: standardWebhooks(), on } });
   await using receiver = await testReceiver({ sources });
   await receiver.send('code', { type: 'edited', at: first });
   const { outcome } = await receiver.send('code', { type: 'push', at: second }, { id: 'e2' });

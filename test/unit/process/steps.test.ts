@@ -215,7 +215,7 @@ describe('a step', () => {
     },
   );
 
-  it('is not run if alreadyDone returns null', async () => {
+  it('is not run if alreadyDone returns null, which parks the event', async () => {
     const { process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -225,7 +225,7 @@ describe('a step', () => {
       return { found };
     });
 
-    expect(outcome.kind).toBe('processed');
+    expect(outcome.kind).toBe('parked');
   });
 
   it.each([

@@ -156,6 +156,7 @@ describe('work.write', () => {
     const { outcome, stage } = await outcomeOf((work) => {
       work.alsoOnce('x'.repeat(5000));
       work.alsoOnce('x'.repeat(5000));
+      work.emit('paid', {});
     });
 
     expect(outcome.kind).toBe('processed');

@@ -17,7 +17,7 @@ const preset = (options: Pick<HmacOptions, 'id'> & Partial<HmacOptions>) =>
 const on = { '*': async () => {} };
 
 async function receive(provider: AnyPreset, bodies: readonly unknown[], more: object = {}) {
-  const sources = defineSources({ shop: { provider, on, ...more } }, { strict: true });
+  const sources = defineSources({ shop: { provider, on, ...more } });
   await using receiver = await testReceiver({ sources });
   for (const body of bodies) await receiver.send('shop', body as never);
   await receiver.drain();

@@ -4,9 +4,9 @@ import { TABLES } from '../../support/config.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 
-/** Delivers an event for each invoice to a handler whose name lacks the invoice's ID, until `correctName` is called. */
+/** Delivers an event for each invoice to a handler whose name has the type instead of the invoice's ID, until `correctName` is called. */
 async function skippedAsTwins(...invoices: readonly string[]) {
-  let field = 'misspelled';
+  let field = 'type';
   const paid: Handler<Record<string, string>> = async ({ body }, work) => {
     work.alsoOnce(`invoice-paid:${body[field]}`);
     const add = { UpdateExpression: 'ADD effects :one', ExpressionAttributeValues: { ':one': 1 } };

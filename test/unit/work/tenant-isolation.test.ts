@@ -5,7 +5,10 @@ import { aTenantWorker, type Order, tenantSources } from '../../support/flows/a-
 
 const order: OrderRule<Order> = { resource: ({ body }) => body.order, sequence: ({ body }) => body.version };
 const nothing: Handler<Order> = async () => {};
-const named: Handler<Order> = async ({ body }, work) => work.alsoOnce(`${body.order}-${body.version}`);
+const named: Handler<Order> = async ({ body }, work) => {
+  work.alsoOnce(`${body.order}-${body.version}`);
+  await work.step('pay', async () => {});
+};
 
 const keysIn = (rows: readonly Readonly<Record<string, unknown>>[]): readonly unknown[] =>
   rows.map(({ id, resource }) => id ?? resource).toSorted();

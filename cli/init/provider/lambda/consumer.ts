@@ -12,4 +12,4 @@ const logCount: MessageHandler<Topics['event.counted']> = async ({ payload }) =>
   console.log(`Counted ${payload.type}`);
 };
 
-export const consumer = onceConsumer({ 'event.counted': logCount }, { retryFor: hours(20), strictLevel: 2 });
+export const consumer = onceConsumer({ 'event.counted': logCount }, { retryFor: hours(20) });

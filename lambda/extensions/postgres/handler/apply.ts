@@ -57,7 +57,11 @@ export async function applyInTransaction(
     if (newer !== undefined) return { end: 'rollback', value: staleEpoch(newer, phase.steps.recorded()) };
 
     // `apply` needs a new unit of work, because the one for `prepare` is closed.
-    const unit = createUnitOfWork(claim, invocation, phase.steps, { ...deps, order, strictness: attempt.rule });
+    const unit = createUnitOfWork(claim, invocation, phase.steps, {
+      ...deps,
+      order,
+      ignoreWarnings: attempt.rule.ignoreWarnings,
+    });
     applying = unit;
     if (phase.name !== undefined) unit.work.alsoOnce(phase.name, phase.unit.facts);
     if (phase.hasStartedStep) unit.calls.noteStepStart();
@@ -78,12 +82,12 @@ export async function applyInTransaction(
       unit.alsoOnce !== undefined && unit.isEmpty() && hasNoStatements() && !(await store.hasOtherWrites());
     const mistakes = reviewRun(attempt.rule, unit.calls.mistakes(isEmpty), returned);
     const result = encodeResult(returned);
-    unit.strictChecks?.check();
+    unit.stops.check();
     report = reportBeforeCommit(deps, claim.event, mistakes);
     const { alsoOnce, messages } = unit;
     const isNewName = alsoOnce !== undefined && preparedName === undefined;
     const applied = { release: deps.release, at: deps.clock.now() };
-    const taken = leavesName(alsoOnce, mistakes) ? undefined : alsoOnce;
+    const taken = leavesName(mistakes) ? undefined : alsoOnce;
     const output = { result, messages, alsoOnce: taken, applied, steps: phase.steps.recorded() };
     // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
     const isComplete = await store.completeRecord(
@@ -99,7 +103,7 @@ export async function applyInTransaction(
     const after = isUndecided ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
     if (after !== undefined) return { end: 'rollback', value: after };
     // This comes last, so that a conflict or a lost connection is still retried, and a twin is still skipped.
-    const swallowed = unit.strictChecks && transaction.swallowed();
+    const swallowed = transaction.swallowed();
     if (swallowed !== undefined) throw swallowed;
     if (alsoOnce !== undefined && taken === undefined) await store.freeName(alsoOnce.key);
     return { end: 'commit', value: { kind: 'applied', output } };

@@ -60,7 +60,11 @@ export async function runHandler(
     },
     claim,
   );
-  const unit = createUnitOfWork(claim, invocation, steps, { ...deps, order: attempt.input.order, strictness: rule });
+  const unit = createUnitOfWork(claim, invocation, steps, {
+    ...deps,
+    order: attempt.input.order,
+    ignoreWarnings: rule.ignoreWarnings,
+  });
 
   const prepare = async (input: object): Promise<Prepared> => {
     let name: string | undefined;
@@ -76,7 +80,7 @@ export async function runHandler(
     const [running] = await unit.close();
     if (running !== undefined) throw invalidWork(`step ${running} was still running when prepare returned; await it`);
     if (seen.checkError !== undefined || seen.verdict !== undefined || steps.hasLostClaim()) return;
-    unit.strictChecks?.check();
+    unit.stops.check();
     // The result of `prepare` is data for `apply`, so only its calls are reviewed.
     // A rerun that skips `prepare` reaches no step, and keeps the warnings of the run before it.
     const ofSteps = attempt.previous?.prepared === undefined ? unit.reviewSteps() : [];

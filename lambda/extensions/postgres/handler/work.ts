@@ -22,8 +22,8 @@ const stubOf = (calls: CallWatch, member: keyof typeof MISPLACED): (() => void) 
     throw invalidWork(`work.${member} is not available here. ${MISPLACED[member]}`);
   });
 
-const buildWork = <Members extends object>({ work, calls, strictChecks }: UnitOfWork, members: Members) => ({
-  ...(strictChecks && { [VERBATIM]: strictChecks.literals.addText }),
+const buildWork = <Members extends object>({ work, calls, stops }: UnitOfWork, members: Members) => ({
+  ...{ [VERBATIM]: stops.literals.addText },
   write: stubOf(calls, 'write'),
   get: stubOf(calls, 'get'),
   query: stubOf(calls, 'query'),

@@ -39,7 +39,7 @@ export interface Effects {
   onCallback: ((callback: Callback) => void) | undefined;
   /** How many of the handler's queries have written. */
   writes(): number;
-  /** The stop of `strictLevel: 2`, if a query outside the handler's own savepoints raises `caught-error`. */
+  /** The error that parks a SQL handler's event, if a query outside the handler's own savepoints raises `caught-error`. */
   swallowed(): Error | undefined;
   /** Call where the handler awaits a query that has failed, to add that line to the stop. */
   traceFailure(error: unknown): void;

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { defineSources, type Handler, standardWebhooks } from '../../../../lambda/oncehook.ts';
 import { testReceiver } from '../../testing.ts';
 
@@ -22,15 +22,13 @@ it('keeps the items and errors of concurrent receivers apart', async () => {
   expect([a, b, c].map((receiver) => receiver.items('items'))).toEqual([[{ id: 'a' }], [], [{ id: 'c' }]]);
 });
 
-it('reports a read that was not awaited, although the handler then awaits mocks', async () => {
-  const warn = vi.spyOn(console, 'warn').mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
+it('fails for a read that was not awaited, although the handler then awaits mocks', async () => {
   await using receiver = await open(async (_, work) => {
     void work.get({ TableName, Key: { id: 'a' }, attributes: ['n'] });
     for (let n = 0; n < 50; n += 1) await Promise.resolve();
   });
 
-  const { warnings } = await receiver.send('shop', BODY);
+  await receiver.send('shop', BODY);
 
-  expect(warnings).toEqual(['unawaited-read']);
+  expect(receiver.outcomes[0]?.error?.message).toContain('work.get was still running');
 });

@@ -35,7 +35,7 @@ const calls: Record<string, (idempotencyKey: string) => Promise<unknown>> = {
   functions: () => supabase.functions.invoke('ship'),
 };
 const handle: Handler = async ({ type }, work) => void (await work.step('call', calls[type]));
-const sources = defineSources({ shop: { provider: standardWebhooks(), on: { '*': handle } } }, { strictLevel: 2 });
+const sources = defineSources({ shop: { provider: standardWebhooks(), on: { '*': handle } } });
 const receiver = await testReceiver({ sources });
 
 const warnings: Record<string, Record<string, unknown>> = {};

@@ -37,7 +37,7 @@ const LIBRARIES: Record<string, () => Run> = {
 const IDS = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 async function warningsOf(handler: Handler): Promise<readonly string[]> {
-  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { '*': handler } } }, { strictLevel: 2 });
+  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { '*': handler } } });
   await using receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'id' } } });
   await Promise.all(IDS.map((id) => receiver.send('shop', { type: 'paid' }, { id })));
   assert.equal(receiver.items('accounts').length, IDS.length);

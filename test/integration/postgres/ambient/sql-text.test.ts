@@ -23,7 +23,7 @@ describe.each([
     const { process } = createProtocol(await createMemoryStage());
     function send(apply: (tx: PoolClient) => Promise<unknown>) {
       const handle = app.db.handler(async (_event, { tx }) => void (await apply(Object(tx))));
-      const rule = { handle, strictLevel: 2 };
+      const rule = { handle };
       return process(anEvent(), rule);
     }
     return { ...app, send };

@@ -9,20 +9,20 @@ import { createProtocol } from '../../../support/protocol.ts';
 
 const INVALID = 'insert into accounts values (null)';
 
-/** Tests a SQL handler at `strictLevel: 2`. Only on an ambient client can it commit after an error without a savepoint. */
+/** Tests the mistakes that stop a SQL handler. Only on an ambient client can it commit after an error without a savepoint. */
 export function describeStrictLevel(servers: () => Servers, library: SharedClient): void {
   const { create, raw, transaction } = library;
 
   describe.each([
     ['direct', 'port'],
     ['through PgBouncer', 'poolerPort'],
-  ] as const)(`a SQL handler at level 2 on ${library.name}, %s`, (_route, port) => {
+  ] as const)(`a SQL handler on ${library.name}, %s`, (_route, port) => {
     async function start() {
       const app = await anApplication(servers(), library, { port: servers()[port] });
       // In a project, Oncehook's own frames are in node_modules.
       const mapStack = (stack: string) => stack.replaceAll('/lambda/', '/node_modules/oncehook/');
       const { process } = createProtocol(await createMemoryStage(), { mapStack });
-      const send = (eventId: string, handle: Handler<never>, options: object = { strictLevel: 2 }) =>
+      const send = (eventId: string, handle: Handler<never>, options: object = {}) =>
         process(anEvent({ eventId }), { handle, ...options });
       return { ...app, send };
     }
@@ -56,12 +56,11 @@ export function describeStrictLevel(servers: () => Servers, library: SharedClien
       const nested = catching(() => transaction(client, async (tx) => raw(tx, INVALID)));
       expect(await send('nested', nested)).toMatchObject({ kind: 'parked' });
       await send('savepoint', withSavepoint);
-      await send('strict', invalid, { strict: true });
       await send(
         'unique',
         catching(() => create(client, 'unique')),
       );
-      expect(await ids()).toEqual(['savepoint', 'strict', 'unique']);
+      expect(await ids()).toEqual(['savepoint', 'unique']);
     });
 
     it('stops for a failed step or a broken name, and accepts verbatim in both phases', async () => {
@@ -88,7 +87,7 @@ export function describeStrictLevel(servers: () => Servers, library: SharedClien
       expect(await ids()).toEqual(['early', 'late']);
     });
 
-    it('still takes a name without facts for a run that acts only outside the transaction', async () => {
+    it('takes the name of a run that acts only outside the transaction, if unused-name is ignored', async () => {
       const { db, send } = await start();
       const paid: string[] = [];
       const handle = db.handler({
@@ -96,7 +95,7 @@ export function describeStrictLevel(servers: () => Servers, library: SharedClien
         apply: async ({ id }) => void paid.push(id),
       });
 
-      for (const id of ['first', 'twin']) await send(id, handle);
+      for (const id of ['first', 'twin']) await send(id, handle, { ignoreWarnings: ['unused-name'] });
 
       expect(paid).toEqual(['first']);
     });
@@ -104,7 +103,7 @@ export function describeStrictLevel(servers: () => Servers, library: SharedClien
     it('leaves the name of an empty run free', async () => {
       const { db, client, send, ids } = await start();
       const handle = db.handler(async ({ id }, work) => {
-        work.alsoOnce('payment', { amount: 10 });
+        work.alsoOnce('payment');
         if (id !== 'unpaid') await create(client, id);
       });
 

@@ -4,13 +4,10 @@ import { countCommits, countReceipt, creditInvoice, creditSlip } from './handler
 
 const retryFor = hours(20);
 
-export const sources = defineSources(
-  {
-    stripe: { provider: stripe(), retryFor, on: { 'invoice.paid': creditInvoice } },
-    github: { provider: github(), retryFor, on: { push: countCommits } },
-    bazaar: { provider: standardWebhooks(), retryFor, on: { 'slip.credited': creditSlip } },
-  },
-  { strictLevel: 2 },
-);
+export const sources = defineSources({
+  stripe: { provider: stripe(), retryFor, on: { 'invoice.paid': creditInvoice } },
+  github: { provider: github(), retryFor, on: { push: countCommits } },
+  bazaar: { provider: standardWebhooks(), retryFor, on: { 'slip.credited': creditSlip } },
+});
 
-export const consumer = onceConsumer({ 'receipt.requested': countReceipt }, { retryFor, strictLevel: 2 });
+export const consumer = onceConsumer({ 'receipt.requested': countReceipt }, { retryFor });

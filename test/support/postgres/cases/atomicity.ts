@@ -81,7 +81,7 @@ export const ATOMICITY_CASES = {
     const handle = db.handler<Body>(async (event, work) => {
       await f.credit(event, work);
       work.alsoOnce('name');
-      const late = gate.pass().then(async () => void (await library.raw(work.tx, 'table missing')));
+      const late = gate.pass().then(async () => void (await library.raw(work.tx, 'select 1 / 0')));
       // Run the late query during the DynamoDB lookup of the `alsoOnce` name, which comes after the handler's last SQL
       // statement.
       f.stage.intercept(() => {

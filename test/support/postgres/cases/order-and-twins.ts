@@ -120,7 +120,16 @@ export const ORDER_CASES = {
   },
 
   async 'keeps the sequences and names of a DynamoDB handler'(f) {
-    await f.send({ order, handle: async (_event, work) => work.alsoOnce('payment') }, { sequence: 5 });
+    await f.send(
+      {
+        order,
+        handle: (_event, work) => {
+          work.alsoOnce('payment');
+          return work.step('pay', async () => {});
+        },
+      },
+      { sequence: 5 },
+    );
     const rule = { order, handle: f.db.handler(f.credit) };
 
     expect(await f.send(rule, { id: 'old', sequence: 4 })).toMatchObject({ kind: 'superseded' });
@@ -193,15 +202,10 @@ export const ORDER_CASES = {
     }
   },
 
-  async 'raises unused-name only without a statement, and applies one twin after the recovery'(f) {
+  async 'raises unused-name and leaves the name free only without a statement'(f) {
     const unpaid = f.db.handler<Body>(async (_event, work) => work.alsoOnce('payment'));
-    await f.crashAfterCommit(unpaid);
     expect(await f.send(unpaid)).toMatchObject({ kind: 'processed', warnings: ['unused-name'] });
     const paid = setPlan(f, 'paid', 'payment');
-    expect(await f.send(paid, { id: 'paid' })).toMatchObject({ kind: 'duplicate' });
-
-    await f.clear('also:#payment');
-    await f.clear('bazaar#paid');
 
     expect(await f.send(paid, { id: 'paid' })).toEqual({ kind: 'processed', attempt: 1 });
     expect(await f.send(setPlan(f, 'twin', 'payment'), { id: 'twin' })).toMatchObject({ kind: 'duplicate' });

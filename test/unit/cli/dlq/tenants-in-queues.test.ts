@@ -21,7 +21,10 @@ async function twoTenants() {
       findTenant: (id) => ({ id, secrets: SECRET }),
       tags: () => ['vip'],
       on: {
-        paid: async (_event, work) => void work.alsoOnce('o7'),
+        paid: (_event, work) => {
+          work.alsoOnce('o7');
+          return work.step('pay', async () => {});
+        },
         broken: () => Promise.reject(new Permanent('no such plan')),
         failing: () => Promise.reject(new Error('the ledger is closed')),
         updated: ordered(),

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import type { Handler, HandlerAnswer, HandlerOptions } from '../../../../lambda/oncehook.ts';
+import { type Handler, type HandlerAnswer, type HandlerOptions, verbatim } from '../../../../lambda/oncehook.ts';
 import { type Database, fromPglite, type PrepareWork, postgres, type SqlWork } from '../../../../lambda/postgres.ts';
 import { type TestReceiverOptions, testSchedules } from '../../../../packages/local/testing.ts';
 import { captureWarnings, EVENT, put, receiverOf } from '../../../support/flows/a-handler-receiver.ts';
@@ -13,7 +13,7 @@ beforeEach(async () => {
 });
 afterAll(() => pglite.close());
 
-async function deliver(handler: Handler, options: HandlerOptions, more: Partial<TestReceiverOptions> = {}) {
+async function deliver(handler: Handler, options: HandlerOptions = {}, more: Partial<TestReceiverOptions> = {}) {
   const printed = captureWarnings();
   const receiver = await receiverOf(handler, options, { postgres: { db, database: fromPglite(pglite) }, ...more });
   await receiver.send('shop', EVENT);
@@ -37,60 +37,63 @@ const ignoring = (call: () => unknown): Promise<undefined> =>
       () => undefined,
     );
 
-describe.each<[string, Handler, string]>([
-  ['returns status 500', db.handler(insertThen(async () => ({ statusCode: 500 }))), 'error-result'],
-  [
-    'catches an invalid message',
-    db.handler(insertThen((work) => ignoring(() => Object(work).emit('', {})))),
-    'rejected-work',
-  ],
-  [
-    'catches a DynamoDB write',
-    db.handler(insertThen((work) => ignoring(() => Object(work).write(put('a'))))),
-    'rejected-work',
-  ],
+it.each<[string, Handler]>([
+  ['returns status 500', db.handler(insertThen(async () => ({ statusCode: 500 })))],
+  ['catches an invalid message', db.handler(insertThen((work) => ignoring(() => Object(work).emit('', {}))))],
+  ['catches a DynamoDB write', db.handler(insertThen((work) => ignoring(() => Object(work).write(put('a')))))],
   [
     'catches an invalid step in prepare',
     db.handler({
       prepare: (_event, work) => ignoring(() => work.step('a b', async () => 1)),
       apply: insertThen(async () => {}),
     }),
-    'rejected-work',
   ],
-])('a SQL handler that %s', (_name, handler, warning) => {
-  it(`commits with ${warning}`, async () => {
-    expect(await deliver(handler, {})).toMatchObject({ outcome: 'processed', warnings: [warning], rows: 1 });
-  });
-
-  it('is rolled back with strict', async () => {
-    expect(await deliver(handler, { strict: true })).toMatchObject({ outcome: 'parked', rows: 0 });
-  });
-});
-
-it('a strict SQL handler whose step returns a failed AWS call commits with failed-call', async () => {
-  const handler = db.handler({
-    prepare: (_event, work) => work.step('send', async () => ({ $metadata: {}, FailedEntryCount: 1 })),
-    apply: insertThen(async () => {}),
-  });
-
-  expect(await deliver(handler, { strict: true })).toMatchObject({ warnings: ['failed-call'], rows: 1 });
-});
-
-it.each([
   [
-    'prepare',
+    'has a step that returns a failed AWS call',
+    db.handler({
+      prepare: (_event, work) => work.step('send', async () => ({ $metadata: {}, FailedEntryCount: 1 })),
+      apply: insertThen(async () => {}),
+    }),
+  ],
+  [
+    'has an alreadyDone that returns null',
+    db.handler({
+      prepare: (_event, work) => work.step<unknown>('pay', async () => 1, { alreadyDone: async () => null }),
+      apply: insertThen(async () => {}),
+    }),
+  ],
+  [
+    'gives its name inside a step, and then fails once',
+    db.handler({
+      prepare: (_event, work) => work.step('pay', async () => work.alsoOnce('paid:1')),
+      apply: insertThen(async ({ attempt }) => (attempt === 1 ? new Error('503') : undefined)),
+    }),
+  ],
+  [
+    'gives the name paid:null in prepare',
     db.handler({ prepare: async (_event, work) => work.alsoOnce('paid:null'), apply: insertThen(async () => {}) }),
   ],
-  ['apply', db.handler(insertThen(async (work) => work.alsoOnce('paid:null')))],
-])('a strict SQL handler that gives a suspect name in %s commits with suspect-name', async (_phase, handler) => {
-  expect(await deliver(handler, { strict: true })).toMatchObject({ warnings: ['suspect-name'], rows: 1 });
+  ['gives the name paid:null in apply', db.handler(insertThen(async (work) => work.alsoOnce('paid:null')))],
+])('a SQL handler that %s is parked, and commits nothing', async (_name, handler) => {
+  expect(await deliver(handler)).toMatchObject({ outcome: 'parked', rows: 0 });
 });
 
-it('a strict SQL consumer that returns an Error is rolled back', async () => {
-  const consumer = db.consumer(
-    insertThen(async () => new Error('no mail')),
-    { strict: true },
-  );
+it('an unpaid event leaves its name to the payment, which is applied once', async () => {
+  captureWarnings();
+  const handler = db.handler(async ({ id }, work) => {
+    work.alsoOnce('paid:1');
+    if (id !== 'unpaid') await work.tx.query('insert into log values (1)');
+  });
+  const receiver = await receiverOf(handler, {}, { postgres: { db, database: fromPglite(pglite) } });
+
+  for (const id of ['unpaid', 'paid', 'twin']) await receiver.send('shop', { ...EVENT, id });
+
+  expect(receiver.outcomes.map(({ outcome }) => outcome)).toEqual(['processed', 'processed', 'duplicate']);
+  expect((await pglite.query('table log')).rows).toHaveLength(1);
+});
+
+it('a SQL consumer that returns an Error is rolled back', async () => {
+  const consumer = db.consumer(insertThen(async () => new Error('no mail')));
 
   const delivered = await deliver(async (_event, work) => work.emit('mail', {}), {}, { consumer });
 
@@ -100,7 +103,7 @@ it('a strict SQL consumer that returns an Error is rolled back', async () => {
 it('a status that prepare returns is data for apply', async () => {
   const handler = db.handler({ prepare: () => ({ statusCode: 404 }), apply: insertThen(async () => {}) });
 
-  expect(await deliver(handler, { strict: true })).toMatchObject({ outcome: 'processed', rows: 1 });
+  expect(await deliver(handler)).toMatchObject({ outcome: 'processed', rows: 1 });
 });
 
 it('a late message of a SQL handler is logged', async () => {
@@ -116,16 +119,17 @@ it('a late message of a SQL handler is logged', async () => {
 });
 
 it("a new warning does not change what toEqual sees of a transaction's own warnings", async () => {
-  const handler = db.handler(async (_event, { tx }) => {
+  const handler = db.handler(async (_event, work) => {
+    const { tx } = work;
     await tx.query('savepoint s');
     await tx.query('select * from missing').catch(() => tx.query('rollback to savepoint s'));
-    return { statusCode: 500 };
+    work.alsoOnce(`paid:${verbatim(work, 'null')}`);
   });
 
   const { warnings, printed } = await deliver(handler, {});
 
   expect(warnings).toEqual(['caught-error']);
-  expect(printed()).toContain('error-result');
+  expect(printed()).toContain('suspect-name');
 
   const schedules = await testSchedules({
     receiver: async () => {
@@ -136,7 +140,7 @@ it("a new warning does not change what toEqual sees of a transaction's own warni
     maxSchedules: 2,
     check: () => true,
   });
-  expect(schedules.warnings).toEqual(['error-result']);
+  expect(schedules.warnings).toEqual(['suspect-name']);
 });
 
 describe('prepare and its transaction are one run', () => {
@@ -154,7 +158,7 @@ describe('prepare and its transaction are one run', () => {
     ['a step, then a name in prepare', 'late-name', db.handler({ prepare: stepThenName, apply: none })],
     ['a step, then a name in the transaction', 'late-name', db.handler({ prepare: step, apply: name })],
   ])('%s raises %s', async (_what, warning, handler) => {
-    const { outcome, warnings, printed } = await deliver(handler, { strict: true });
+    const { outcome, warnings, printed } = await deliver(handler);
 
     expect([outcome, warnings?.join()]).toEqual(['processed', warning]);
     expect(printed().match(/inbox show SOURCE ID/g) ?? []).toHaveLength(warning === undefined ? 0 : 1);

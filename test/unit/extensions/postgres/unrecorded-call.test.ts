@@ -55,14 +55,15 @@ it("waits a minute for the lookup of a call whose step's record DynamoDB has ref
   expect(invoices).toHaveLength(1);
 });
 
-it('waits a minute for the lookup of a failed call if the database is down before the next step', async () => {
+it('waits a minute for the lookup of an unrecorded call if the database is down before an inner step', async () => {
   const invoices = await consume('b', 'PostgreSQL', async (work, issue, alreadyDone) => {
     work.alsoOnce('invoice:b');
-    try {
-      await work.step<number>('invoice', () => issue().then(() => Promise.reject(new Error('504'))), { alreadyDone });
-    } finally {
+    const issueAndAudit = async (): Promise<number> => {
+      const invoice = await issue();
       await work.step('audit', async () => null);
-    }
+      return invoice;
+    };
+    await work.step('invoice', issueAndAudit, { alreadyDone });
   });
 
   expect(invoices).toHaveLength(1);

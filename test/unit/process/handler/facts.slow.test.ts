@@ -20,7 +20,7 @@ const booksWith = (step?: (key: string) => Promise<void>): Books => ({
 
 describeFacts('a DynamoDB handler', async () => booksWith());
 
-it('makes no further request for facts, except one read in an empty run', async () => {
+it('makes no further request for facts, and one read in an empty run', async () => {
   async function requestsOf(more: object) {
     const h = await aTwinLedger(booksWith());
     const counts = [];
@@ -32,7 +32,7 @@ it('makes no further request for facts, except one read in an empty run', async 
     return counts;
   }
 
-  expect(await requestsOf({ facts: null })).toEqual([2, 3, 3, 2]);
+  expect(await requestsOf({ facts: null })).toEqual([2, 3, 3, 3]);
   expect(await requestsOf({})).toEqual([2, 3, 3, 3]);
 });
 

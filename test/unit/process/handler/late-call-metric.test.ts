@@ -39,7 +39,9 @@ describe.each([
         kept = work;
         await use(work);
       });
-      return (await process(anEvent({ source, eventId: `bazaar#${++lastId}#1` }), handle)).kind;
+      // The handlers write nothing, but one test needs them to take their names.
+      const rule = { handle, ignoreWarnings: ['unused-name'] };
+      return (await process(anEvent({ source, eventId: `bazaar#${++lastId}#1` }), rule)).kind;
     };
     return { stage, send, callLate: () => void [kept?.emit('late', {}), kept?.alsoOnce('late')] };
   }

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import {
   defineSources,
   type Handler,
-  type HandlerOptions,
   type HandlerWarning,
   onceConsumer,
   Permanent,
@@ -29,7 +28,7 @@ const swallow =
     }
   };
 
-/** The code of each mistake, its warning, and the outcome of `attempt()` with `strict`. */
+/** The code of each mistake, its warning, and the outcome of `attempt()`. */
 const MISTAKES: readonly [string, Code, HandlerWarning, string][] = [
   ['returns status 500', async () => ({ statusCode: 500, body: 'failed' }), 'error-result', 'failed'],
   ['returns status 400', async () => ({ statusCode: 400 }), 'error-result', 'failed'],
@@ -88,51 +87,35 @@ const handlerOf =
     return code(work);
   };
 
-describe.each(MISTAKES)('code that %s', (_name, code, warning, strictOutcome) => {
+describe.each(MISTAKES)('code that %s', (name, code, warning, expected) => {
   const handler = handlerOf(code);
-  const consumerOf = (options: HandlerOptions) =>
-    onceConsumer(async (_message, work) => {
-      work.write(put('a'));
-      return code(work);
-    }, options);
+  const consumer = onceConsumer(async (_message, work) => {
+    work.write(put('a'));
+    return code(work);
+  });
   const emit: Handler = async (_event, work) => work.emit('topic', {});
 
-  it(`commits with ${warning} in a handler, a consumer and attempt()`, async () => {
-    const printed = captureWarnings();
-    const receiver = await receiverOf(handler, { around: async (_event, next) => void (await next()) });
-    const consuming = await receiverOf(emit, {}, { consumer: consumerOf({}) });
-
-    const response = await receiver.send('shop', EVENT);
-    await consuming.send('shop', EVENT);
-    const results = [response, response.events[0], (await consuming.drain())[0], await attempt(handler, { body: {} })];
-
-    expect(results.map((result) => result?.warnings)).toEqual(results.map(() => [warning]));
-    expect(results.map((result) => result?.outcome)).toEqual(['processed', 'processed', 'processed', 'committed']);
-    expect(receiver.get('accounts', { id: 'a' })).toBeDefined();
-    expect(printed()).toContain(warning);
-  });
-
-  it('commits nothing with strict', async () => {
+  it('commits nothing in a handler, a consumer and attempt(), whatever the hook returns', async () => {
     captureWarnings();
-    const receiver = await receiverOf(handler, { strict: true });
-    const consuming = await receiverOf(emit, {}, { consumer: consumerOf({ strict: true }) });
+    const receiver = await receiverOf(handler, { around: async (_event, next) => void (await next()) });
+    const consuming = await receiverOf(emit, {}, { consumer });
 
     for (const each of [receiver, consuming]) {
       await each.send('shop', EVENT);
       await each.drain();
       expect([each.items('accounts'), each.parked.length]).toEqual([[], 1]);
     }
-    expect((await attempt(handler, { body: {} }, { strict: true })).outcome).toBe(strictOutcome);
-    expect((await attemptMessage(consumerOf({ strict: true }), { payload: {} })).outcome).toBe(strictOutcome);
+    expect((await attempt(handler, { body: {} })).outcome).toBe(expected);
+    expect((await attemptMessage(consumer, { payload: {} })).outcome).toBe(expected);
   });
 
-  it('commits without a warning if it is ignored, even with strict', async () => {
+  it('commits without a warning if it is ignored, unless a step failed', async () => {
     captureWarnings();
-    const receiver = await receiverOf(handler, { strict: true, ignoreWarnings: [warning] });
+    const receiver = await receiverOf(handler, { ignoreWarnings: [warning] });
 
     const { outcome, warnings } = await receiver.send('shop', EVENT);
 
-    expect([outcome, warnings]).toEqual(['processed', undefined]);
+    expect([outcome, warnings]).toEqual([name.includes('step') ? 'parked' : 'processed', undefined]);
   });
 });
 
@@ -140,20 +123,19 @@ it.each<[string, Code]>([
   ['returns status 399', async () => ({ statusCode: 399 })],
   ['returns data with a status', async () => ({ status: 'failed', upstream: { statusCode: 500 } })],
   ['catches its own error', swallow(() => JSON.parse('{'))],
-  ["catches a step's error", swallow((work) => work.step('call', () => Promise.reject(new Error('down'))))],
   ["reads a step's status", async (work) => void (await work.step('call', async () => ({ statusCode: 404 })))],
   ['awaits concurrent reads', async (work) => void (await Promise.all(['b', 'c'].map((id) => work.get(read(id)))))],
   ['returns a read', (work) => work.get(read('b'))],
-])('code that %s commits without a warning under strict', async (_name, code) => {
+])('code that %s commits without a warning', async (_name, code) => {
   const printed = captureWarnings();
-  const receiver = await receiverOf(handlerOf(code), { strict: true });
+  const receiver = await receiverOf(handlerOf(code));
 
   const { outcome, warnings } = await receiver.send('shop', EVENT);
 
   expect([outcome, warnings, printed()]).toEqual(['processed', undefined, '[]']);
 });
 
-it('warns of a query that is still running and of a caught emit', async () => {
+it('stops for a query that is still running and for a caught emit', async () => {
   captureWarnings();
   const query = {
     TableName: 'accounts',
@@ -164,49 +146,42 @@ it('warns of a query that is still running and of a caught emit', async () => {
     async (_event, work) => void work.query(query),
     (_event, work) => swallow(() => work.emit('', {}))(work),
   ];
-  const warnings = [];
+  const outcomes = [];
 
-  for (const handler of handlers) warnings.push((await (await receiverOf(handler)).send('shop', EVENT)).warnings);
+  for (const handler of handlers) outcomes.push((await (await receiverOf(handler)).send('shop', EVENT)).outcome);
 
-  expect(warnings).toEqual([['unawaited-read'], ['rejected-work']]);
+  expect(outcomes).toEqual(['queued', 'parked']);
 });
 
-it('warns of a caught read of a table that does not exist', async () => {
+it('retries after a caught read of a table that does not exist', async () => {
   const { process } = createProtocol(await createMemoryStage());
 
   const outcome = await process(anEvent(), (_event, work) =>
     work.get({ ...read('a'), TableName: 'acounts' }).catch(() => undefined),
   );
 
-  expect(outcome).toEqual({ kind: 'processed', attempt: 1, warnings: ['rejected-work'] });
+  expect(outcome.kind).toBe('failed');
 });
 
-it("logs the cause of a rejected call, but not a response's body", async () => {
-  const printed = captureWarnings();
-  const receiver = await receiverOf(async (_event, work) => {
-    await swallow(() => work.write(put('b', { at: new Date() })))(work);
-    return { statusCode: 500, body: 'jane@example.com' };
-  });
+it("leaves a response's body out of the error", async () => {
+  const { error } = await attempt(async () => ({ statusCode: 500, body: 'jane@example.com' }), { body: {} });
 
-  await receiver.send('shop', EVENT);
-
-  expect(printed()).toMatch(/Item\.at is a Date.*errorLocation/);
-  expect(printed()).not.toContain('jane');
+  expect(String(error)).toMatch(/^(?!.*jane).*statusCode 500/);
 });
 
-it('reports the rejected call under strict, because it caused the status 500', async () => {
+it('reports the rejected call, because it caused the status 500', async () => {
   const handler: Handler = async (_event, work) => {
     await swallow(() => work.write(put('b', { at: new Date() })))(work);
     return { statusCode: 500 };
   };
 
-  const { error } = await attempt(handler, { body: {} }, { strict: true });
+  const { error } = await attempt(handler, { body: {} });
 
   expect(String(error)).toContain('Item.at is a Date');
 });
 
-it('postpones an event whose handler returns RetryLater under strict', async () => {
-  const { outcome } = await attempt(async () => new RetryLater(5, 'busy'), { body: {} }, { strict: true });
+it('postpones an event whose handler returns RetryLater', async () => {
+  const { outcome } = await attempt(async () => new RetryLater(5, 'busy'), { body: {} });
 
   expect(outcome).toBe('retry-later');
 });
@@ -216,7 +191,7 @@ it('does not keep the warning of a run whose commit was rejected', async () => {
   const receiver = await receiverOf(async (_event, work) => {
     if ((await work.get(read('a'))) !== undefined) return { statusCode: 200 };
     receiver.seed('accounts', { id: 'a' });
-    return { statusCode: 404 };
+    return work.alsoOnce('paid:1');
   });
 
   const { outcome, warnings } = await receiver.send('shop', EVENT);
@@ -226,7 +201,7 @@ it('does not keep the warning of a run whose commit was rejected', async () => {
 
 it('keeps the warnings out of toEqual, in testSchedules too', async () => {
   const printed = captureWarnings();
-  const handler: Handler = async () => ({ statusCode: 500 });
+  const handler: Handler = async (_event, work) => work.alsoOnce('paid:1');
   const receiver = await receiverOf(handler);
 
   const response = await receiver.send('shop', EVENT);
@@ -234,16 +209,16 @@ it('keeps the warnings out of toEqual, in testSchedules too', async () => {
   const schedules = await testSchedules({ receiver: () => receiverOf(handler), events, check: () => true });
 
   expect(response.events).toEqual([{ source: 'shop', id: 'evt_1', type: 'paid', outcome: 'processed' }]);
-  expect(schedules.warnings).toEqual(['error-result']);
+  expect(schedules.warnings).toEqual(['unused-name']);
   expect(Object.keys({ ...response, ...schedules, ...(await attempt(handler, { body: {} })) })).not.toContain(
     'warnings',
   );
-  expect(printed()).toContain('strict');
+  expect(printed()).toContain('unused-name');
 });
 
-it('rejects an unknown warning and a strict that is not a boolean', () => {
+it('rejects an unknown warning and a strict that is not true', () => {
   const sources = { shop: { provider: stripe(), on: { paid: async () => {} } } };
 
   expect(() => defineSources(sources, Object({ ignoreWarnings: ['error'] }))).toThrow(/ignoreWarnings.*error-result/);
-  expect(() => onceConsumer(async () => {}, Object({ strict: 'yes' }))).toThrow('needs strict to be true or false');
+  expect(() => onceConsumer(async () => {}, Object({ strict: 'yes' }))).toThrow('needs strict to be true');
 });

@@ -39,7 +39,7 @@ it.each([
 ])('in attempt(), reading %s prints %i warnings, and passes the strict checks', async (name, count) => {
   const warnings = printedWarnings();
 
-  const options = { items: { [TABLES.accounts]: [ITEM] }, strictLevel: 2 } as const;
+  const options = { items: { [TABLES.accounts]: [ITEM] } } as const;
   const { outcome } = await attempt(readingTwice(name), { body: {} }, options);
 
   expect([outcome, warnings.length]).toEqual(['committed', count]);
@@ -56,7 +56,7 @@ it.each([
     const ExpressionAttributeValues = { ':cents': (purse?.cents ?? 0) + 5 };
     work.write({ Update: { ...ACCOUNT, UpdateExpression: 'SET purse.cents = :cents', ExpressionAttributeValues } });
   };
-  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { opened, paid } } }, { strictLevel: 2 });
+  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { opened, paid } } });
   await using receiver = await testReceiver({ sources, tables: { [TABLES.accounts]: { partitionKey: 'accountId' } } });
   await receiver.send('shop', { type: 'opened' });
 

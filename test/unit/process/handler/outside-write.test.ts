@@ -6,7 +6,7 @@ import { captureWarnings, EVENT, put, receiverOf } from '../../../support/flows/
 
 const Item = { id: { S: 'private' } };
 const ownPut = async () => void (await new DynamoDB().putItem({ TableName: 'accounts', Item }));
-const open = (paid: Handler, more: object = {}) => receiverOf(paid, { strict: true }, { redirectSdk: true, ...more });
+const open = (paid: Handler, more: object = {}) => receiverOf(paid, {}, { redirectSdk: true, ...more });
 
 it.each<[string, Handler]>([
   ['a put', ownPut],

@@ -3,19 +3,11 @@ import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import {
-  defineSources,
-  type Handler,
-  onceConsumer,
-  Permanent,
-  stripe,
-  type Work,
-} from '../../../../lambda/oncehook.ts';
+import { defineSources, type Handler, onceConsumer, stripe, type Work } from '../../../../lambda/oncehook.ts';
 import { attempt } from '../../../../lambda/testing.ts';
 import { aBank, add, failingOnce } from '../../../support/flows/a-bank.ts';
 import { captureWarnings, EVENT, read, receiverOf } from '../../../support/flows/a-handler-receiver.ts';
 
-const LEVEL = { strictLevel: 2 };
 const DEBIT = add('a', -100);
 const DEBITED = [{ id: 'a', balance: -100 }];
 const none = async (): Promise<void> => {};
@@ -33,10 +25,10 @@ function withRetry(
   };
 }
 
-/** Sends one event at level 2, and runs it and its messages to their end. */
+/** Sends one event, and runs it and its messages to their end. */
 async function deliver(handler: Handler, options = {}, more = {}) {
   const printed = captureWarnings();
-  const receiver = await receiverOf(handler, { ...LEVEL, ...options }, more);
+  const receiver = await receiverOf(handler, options, more);
   await receiver.send('shop', EVENT);
   await receiver.drain();
   const ended = () => [receiver.outcomes.at(-1)?.outcome, receiver.outcomes.at(-1)?.warnings];
@@ -69,11 +61,15 @@ describe.each<[string, Code]>([
     );
   });
 
-  it('raises work-in-step on the retry that skips it', async () => {
-    const { ended, printed, receiver } = await deliver(withRetry(code));
+  it('parks the retry that skips it', async () => {
+    const { receiver } = await deliver(withRetry(code));
 
-    expect([ended(), receiver.items('accounts'), receiver.messages]).toEqual([['processed', ['work-in-step']], [], []]);
-    expect(printed()).toContain('reused, so its work call may be missing: step pay');
+    expect([receiver.outcomes.at(-1)?.outcome, receiver.items('accounts'), receiver.messages]).toEqual([
+      'parked',
+      [],
+      [],
+    ]);
+    expect(receiver.outcomes.at(-1)?.error?.message).toContain('ran earlier, so this run lacks');
   });
 });
 
@@ -85,36 +81,16 @@ describe('work-in-step', () => {
     expect(receiver.items('accounts')).toEqual(DEBITED);
   });
 
-  it('is raised by a rerun after a changed read, which needs no failure', async () => {
+  it('parks a rerun after a changed read, which needs no failure', async () => {
     captureWarnings();
     let runs = 0;
     const receiver = await receiverOf(async (_event, work) => {
       await writeInStep(work);
       await work.get(read('b'));
       if (++runs === 1) receiver.seed('accounts', { id: 'b', balance: 1 });
-    }, LEVEL);
-
-    expect([(await receiver.send('shop', EVENT)).warnings, runs]).toEqual([['work-in-step'], 2]);
-  });
-
-  it('is raised after a fix and a redrive, and the fixed handler writes once', async () => {
-    const bank = aBank();
-    let isFixed = false;
-    const { receiver, ended } = await deliver(async (_event, work) => {
-      await work.step('pay', (key) => bank.pay('ann', key).then(() => void (isFixed || work.write(DEBIT))));
-      if (!isFixed) throw new Permanent('a bug');
-      work.write(DEBIT);
     });
 
-    isFixed = true;
-    receiver.redrive();
-    await receiver.drain();
-
-    expect([ended(), bank.paid, receiver.items('accounts')]).toEqual([
-      ['processed', ['work-in-step']],
-      ['ann'],
-      DEBITED,
-    ]);
+    expect([(await receiver.send('shop', EVENT)).outcome, runs]).toEqual(['parked', 2]);
   });
 
   it('survives the replacement of a result that was too large', async () => {
@@ -128,33 +104,35 @@ describe('work-in-step', () => {
     receiver.redrive();
     await receiver.drain();
 
-    expect(ended()).toEqual(['processed', ['work-in-step']]);
+    expect([ended(), receiver.outcomes.at(-1)?.error?.message]).toEqual([
+      ['parked', undefined],
+      expect.stringContaining('ran earlier'),
+    ]);
   });
 
-  it('is only printed by attempt', async () => {
+  it('is returned and printed by attempt', async () => {
     const printed = captureWarnings();
 
-    const { outcome, warnings } = await attempt(
-      async (_event, work) => void (await writeInStep(work)),
-      { body: {} },
-      LEVEL,
-    );
+    const { outcome, warnings } = await attempt(async (_event, work) => void (await writeInStep(work)), { body: {} });
 
-    expect([outcome, warnings, printed()]).toEqual(['committed', undefined, expect.stringContaining('work-in-step')]);
+    expect([outcome, warnings, printed()]).toEqual([
+      'committed',
+      ['work-in-step'],
+      expect.stringContaining('work-in-step'),
+    ]);
   });
 });
 
-describe.each<[string, Code]>([
-  ['work-in-step', writeInStep],
-  ['unused-step', (work) => work.step(`pay-${randomUUID()}`, none)],
-  ['failed-call', (work) => work.step<unknown>('pay', none, { alreadyDone: async () => null })],
-])('%s', (warning, code) => {
+describe('unused-step, for a step with a random name,', () => {
+  const warning = 'unused-step';
+  const code: Code = (work) => work.step(`pay-${randomUUID()}`, none);
+
   it('is raised in a handler', async () => {
     expect((await deliver(withRetry(code))).ended()).toEqual(['processed', [warning]]);
   });
 
   it('is raised in a consumer', async () => {
-    const consumer = onceConsumer(withRetry(code), LEVEL);
+    const consumer = onceConsumer(withRetry(code));
 
     const { ended } = await deliver(async (_event, work) => work.emit('paid', {}), {}, { consumer });
 
@@ -163,7 +141,7 @@ describe.each<[string, Code]>([
 
   it('is raised in a repair', async () => {
     const shop = { provider: stripe(), on: { paid: none }, repairs: { fix: { paid: withRetry(code) } } };
-    const { receiver, ended } = await deliver(none, {}, { sources: defineSources({ shop }, LEVEL) });
+    const { receiver, ended } = await deliver(none, {}, { sources: defineSources({ shop }) });
 
     receiver.repair('fix', 'shop');
     await receiver.drain();
@@ -216,39 +194,12 @@ describe('unused-step', () => {
   });
 });
 
-describe('alreadyDone', () => {
-  it.each([
-    [null, ['failed-call']],
-    [false, ['failed-call']],
-    [undefined, undefined],
-    [0, undefined],
-    ['tr_1', undefined],
-  ])('that returns %j on a first attempt raises %j', async (found, warnings) => {
-    const { ended } = await deliver(async (_event, work) => {
-      await work.step<unknown>('pay', none, { alreadyDone: async () => found });
-    });
-
-    expect(ended()).toEqual(['processed', warnings]);
+it.each([undefined, 0, '', true, 'tr_1'])('an alreadyDone that returns %j raises no warning', async (found) => {
+  const { ended } = await deliver(async (_event, work) => {
+    await work.step<unknown>('pay', none, { alreadyDone: async () => found });
   });
 
-  it.each([
-    ['a retry', new Error('no response')],
-    ['a redrive', new Permanent('no response')],
-  ])('may return null on %s, for a call that was made and has no result', async (_when, error) => {
-    let isPaid = false;
-    const pay = async (): Promise<null> => {
-      isPaid = true;
-      throw error;
-    };
-    const { receiver, ended } = await deliver(async (_event, work) => {
-      await work.step('pay', pay, { alreadyDone: async () => (isPaid ? null : undefined) });
-    });
-
-    receiver.redrive();
-    await receiver.drain();
-
-    expect(ended()).toEqual(['processed', undefined]);
-  });
+  expect(ended()).toEqual(['processed', undefined]);
 });
 
 describe('a correct handler stays quiet through a retry', () => {
@@ -318,7 +269,6 @@ describe('a correct handler stays quiet through a retry', () => {
         await work.step('pay', (key) => bank.pay('ann', key));
         work.write(DEBIT);
       }),
-      LEVEL,
     );
 
     for (const id of ['first', 'twin', 'late twin']) await receiver.send('shop', { ...EVENT, id });
@@ -330,7 +280,7 @@ describe('a correct handler stays quiet through a retry', () => {
   it("a repair that lacks the steps of its event's handler", async () => {
     const paid = withRetry((work: Work) => work.step('pay', none));
     const fix = { paid: withRetry(async (work: Work) => work.write(DEBIT)) };
-    const sources = defineSources({ shop: { provider: stripe(), on: { paid }, repairs: { fix } } }, LEVEL);
+    const sources = defineSources({ shop: { provider: stripe(), on: { paid }, repairs: { fix } } });
     const { receiver, printed } = await deliver(none, {}, { sources });
 
     receiver.repair('fix', 'shop');
@@ -347,7 +297,7 @@ it("one event's write is not blamed on another event's step, in whose context a 
     if (id === 'payer') return work.step('pay', () => queued.promise.then((task) => task()));
     queued.resolve(() => written.resolve(work.write(DEBIT)));
     await written.promise;
-  }, LEVEL);
+  });
 
   await Promise.all(['payer', 'writer'].map((id) => receiver.send('shop', { ...EVENT, id })));
 

@@ -14,22 +14,30 @@ const ordering = (resource: string, handle: Handler = async () => {}): EventRule
   handle,
 });
 
+/** A payload whose own text explains the word `null` in a name. */
+const NULL_AS_TEXT = { ...EVENT, login: 'null' };
+
 describe.each([
   ['an alsoOnce name', naming],
   ['an order.resource', ordering],
 ])('%s', (_what, ruleOf) => {
   it.each(['paid:undefined', 'null', 'order_NaN_7', 'paid:[object Object]', 'order:[object Promise]'])(
-    'raises suspect-name for %s, but commits under strict',
+    'parks the event if it is %s',
     async (name) => {
-      captureWarnings();
-      const receiver = await receiverOf(ruleOf(name), { strict: true });
+      const receiver = await receiverOf(ruleOf(name));
 
-      await receiver.send('shop', EVENT);
-
-      expect(receiver.outcomes).toEqual([{ source: 'shop', id: 'evt_1', type: 'paid', outcome: 'processed' }]);
-      expect(receiver.outcomes[0]?.warnings).toEqual(['suspect-name']);
+      expect((await receiver.send('shop', EVENT)).outcome).toBe('parked');
     },
   );
+
+  it('only raises suspect-name if the payload has the word as text', async () => {
+    captureWarnings();
+    const receiver = await receiverOf(ruleOf('user:null'));
+
+    const { outcome, warnings } = await receiver.send('shop', NULL_AS_TEXT);
+
+    expect([outcome, warnings]).toEqual(['processed', ['suspect-name']]);
+  });
 
   it.each(['annulled:7', 'nullable', 'in_1NaN4x', 'nan', 'NULL', 'annullé', 'nullité'])('accepts %s', async (name) => {
     const receiver = await receiverOf(ruleOf(name));
@@ -49,20 +57,20 @@ describe.each([
   it('is printed by attempt, without the name, which can hold payload data', async () => {
     const printed = captureWarnings();
 
-    const attempted = await attempt(ruleOf('ann@example.com:undefined'), { body: {} }, { strict: true });
+    const attempted = await attempt(ruleOf('ann@example.com:null'), { body: NULL_AS_TEXT });
 
-    expect([attempted.outcome, attempted.warnings]).toEqual(['committed', undefined]);
+    expect([attempted.outcome, attempted.warnings]).toEqual(['committed', ['suspect-name']]);
     expect(printed()).toContain('suspect-name');
     expect(printed()).not.toContain('ann@');
   });
 });
 
 it('logs suspect-name for the event that is skipped as a twin, too', async () => {
-  const receiver = await receiverOf(naming('paid:undefined'));
+  const receiver = await receiverOf(naming('paid:null'));
   const printed = captureWarnings();
-  await receiver.send('shop', EVENT);
+  await receiver.send('shop', NULL_AS_TEXT);
 
-  const { outcome } = await receiver.send('shop', { ...EVENT, id: 'evt_2' });
+  const { outcome } = await receiver.send('shop', { ...NULL_AS_TEXT, id: 'evt_2' });
 
   expect(outcome).toBe('duplicate');
   expect(printed()).toContain('"eventId":"evt_2","warning":"suspect-name"');
@@ -71,10 +79,10 @@ it('logs suspect-name for the event that is skipped as a twin, too', async () =>
 it("raises suspect-name for a consumer's name", async () => {
   captureWarnings();
   const consumer = onceConsumer(async (_message, work) => {
-    work.alsoOnce('receipt:undefined');
+    work.alsoOnce('receipt:null');
     work.write(put('a'));
   });
-  const receiver = await receiverOf(async (_event, work) => work.emit('receipt', {}), {}, { consumer });
+  const receiver = await receiverOf(async (_event, work) => work.emit('receipt', NULL_AS_TEXT), {}, { consumer });
   await receiver.send('shop', EVENT);
 
   expect((await receiver.drain()).map(({ warnings }) => warnings)).toEqual([['suspect-name']]);
@@ -87,10 +95,10 @@ it.each([
   'a published event with a suspect resource and ignoreWarnings %j has %j',
   async (ignoreWarnings, expected) => {
     captureWarnings();
-    const rule = ordering('order:undefined', publish('bus'));
+    const rule = ordering('order:null', publish('bus'));
     const receiver = await receiverOf(rule, { ignoreWarnings }, { targets: { bus: 'bus' } });
 
-    await receiver.send('shop', EVENT);
+    await receiver.send('shop', NULL_AS_TEXT);
     await receiver.drain();
 
     expect(receiver.published).toHaveLength(1);

@@ -1,7 +1,7 @@
 /** Follows the advice for `work-in-step`, with a bank that honors idempotency keys and twins that arrive at any time. */
 import { expect, it } from 'vitest';
 import { hours } from '../../../../lambda/core/time.ts';
-import type { Handler } from '../../../../lambda/oncehook.ts';
+import type { Handler, HandlerOptions } from '../../../../lambda/oncehook.ts';
 import { sectionLinkedIn } from '../../../support/docs/linked-advice.ts';
 import { aBank } from '../../../support/flows/a-bank.ts';
 import { aLedger, credit } from '../../../support/history/a-bad-release.ts';
@@ -16,12 +16,11 @@ async function aPayer() {
   const h = await aLedger();
   const bank = aBank();
   const down = new Set<string>();
-  const deploy = (place: Place, skipped: readonly string[] = []): void => {
+  const deploy = (place: Place, options: HandlerOptions = {}): void => {
     const paid: Handler = async (event, work) => {
       const payee = event.id.replace(/-.*/, '');
       const name = () => work.alsoOnce(`payout:${payee}`, { amount: 100 });
       const book = () => credit(100)({ ...event, id: payee }, work);
-      if (skipped.includes(payee)) return;
       if (place !== 'name in the step') name();
       await work.step('pay', async (key) => {
         await bank.pay(payee, key);
@@ -31,7 +30,7 @@ async function aPayer() {
       if (place !== 'write in the step') await book();
       if (down.has(payee)) throw new Error('503');
     };
-    h.release(place.replaceAll(' ', '-'), { on: { paid } });
+    h.release(place.replaceAll(' ', '-'), { on: { paid } }, options);
   };
   async function retry(payee: string): Promise<void> {
     down.delete(payee);
@@ -42,54 +41,28 @@ async function aPayer() {
   return { ...h, bank, down, deploy, retry, adviceFor };
 }
 
-it('after a write is moved, only a comparison tells which of the reused steps lost it', async () => {
-  const h = await aPayer();
-  h.deploy('write in the step');
-  h.down.add('early').add('late');
-  await h.pay('done', 'early', 'late');
-  await h.retry('early');
+it.each(['write in the step', 'name in the step'] as const)(
+  'after a %s, the procedure books a parked retry once, and repeats no payout',
+  async (place) => {
+    const h = await aPayer();
+    h.deploy(place);
+    h.down.add('retried');
+    await h.pay('done', 'retried');
+    await h.retry('retried');
+    const redrive = () => h.run('dlq redrive --all --yes').then(() => h.workAll());
+    expect(procedureIn(await h.adviceFor('retried'))).toContain('`work-in-step` to `ignoreWarnings`');
 
-  h.deploy('fixed');
-  await h.retry('late');
-  await h.pay('new', 'done-twin', 'early-twin', 'late-twin');
+    h.deploy('fixed');
+    await redrive();
+    expect(await h.balances()).toEqual({ done: 100 });
+    h.deploy('fixed', { ignoreWarnings: ['work-in-step'] });
+    await redrive();
+    await h.pay('new', 'done-twin', 'retried-twin');
 
-  for (const id of ['early', 'late']) expect(await h.adviceFor(id)).toMatch(/work-in-step.*compare your data/s);
-  expect(await h.adviceFor('new')).not.toContain('work-in-step');
-  expect(h.bank.paid).toEqual(['done', 'early', 'late', 'new']);
-  expect(await h.balances()).toEqual({ done: 100, late: 100, new: 100 });
-});
-
-it.each([
-  ['skips the twins of a change whose step was reused pays once', ['retried'], ['done', 'retried', 'new']],
-  ['only moves the name pays that change again', [], ['done', 'retried', 'retried', 'new']],
-])('after alsoOnce in a step, a fix that %s', async (_what, skipped, payouts) => {
-  const h = await aPayer();
-  h.deploy('name in the step');
-  h.down.add('retried');
-  await h.pay('done', 'retried');
-  await h.retry('retried');
-  const advice = await h.adviceFor('retried');
-
-  h.deploy('fixed', skipped);
-  await h.pay('done-twin', 'retried-twin', 'new', 'new-twin');
-
-  expect(procedureIn(advice)).toMatch(/\(#late-name\).*return if your data already has the change/s);
-  expect(h.bank.paid).toEqual(payouts);
-  expect(await h.balances()).toEqual({ done: 100, retried: skipped.length === 0 ? 200 : 100, new: 100 });
-});
-
-it('a retry after the fix makes the missing write, so the comparison must wait for it', async () => {
-  const h = await aPayer();
-  h.deploy('write in the step');
-  h.down.add('waiting');
-  await h.pay('done', 'waiting');
-  expect([h.bank.paid, await h.balances()]).toEqual([['done', 'waiting'], { done: 100 }]);
-
-  h.deploy('fixed');
-  await h.retry('waiting');
-
-  expect(await h.balances()).toEqual({ done: 100, waiting: 100 });
-});
+    expect(h.bank.paid).toEqual(['done', 'retried', 'new']);
+    expect(await h.balances()).toEqual({ done: 100, retried: 100, new: 100 });
+  },
+);
 
 it('an event loses its write without a warning if alreadyDone skips the step, so the comparison covers all', async () => {
   const h = await aPayer();
@@ -114,9 +87,9 @@ it('an event loses its write without a warning if alreadyDone skips the step, so
 });
 
 it.each([
-  ['moves it after the step credits once', true, 100],
-  ['leaves it in the step credits twice', false, 200],
-])('after alsoOnce in a step that only reads, a fix that %s', async (_what, isMoved, balance) => {
+  ['moves it after the step credits once', true, 0],
+  ['leaves it in the step parks the retry, and its twin credits once', false, 1],
+])('after alsoOnce in a step that only reads, a fix that %s', async (_what, isMoved, parked) => {
   const h = await aPayer();
   const deploy = (isAfter: boolean): void => {
     const paid: Handler = async (event, work) => {
@@ -139,7 +112,7 @@ it.each([
   await h.pay('first-twin', 'next-twin');
 
   expect(await h.adviceFor('first')).toContain('Do the same with alsoOnce if the step only reads');
-  expect(await h.balances()).toEqual({ first: 100, next: balance });
+  expect([await h.balances(), h.parked().length]).toEqual([{ first: 100, next: 100 }, parked]);
 });
 
 it.each([

@@ -25,7 +25,6 @@ const creditOrder: Handler<{ order: string; account: string }> = async ({ body }
   }
 };
 
-export const sources = defineSources(
-  { shop: { provider: standardWebhooks(), retryFor: hours(20), on: { 'order.paid': creditOrder } } },
-  { strictLevel: 2 },
-);
+export const sources = defineSources({
+  shop: { provider: standardWebhooks(), retryFor: hours(20), on: { 'order.paid': creditOrder } },
+});

@@ -6,7 +6,7 @@ import { ANN, anUntaggedMailer, ERASE_ANN } from '../../../../support/history/a-
 it('counts an event as erased although its row keeps a warning', async () => {
   const m = await anUntaggedMailer();
   const paid: Handler = async (_, work) => {
-    work.alsoOnce('payment:undefined');
+    work.alsoOnce('payment:1');
     return { email: ANN };
   };
   m.release('warns', { on: { paid } });

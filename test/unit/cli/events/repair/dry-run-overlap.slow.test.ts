@@ -51,15 +51,15 @@ const EXPECTED: Readonly<Record<string, readonly [number, RegExp | undefined, Re
   no_ownLogFirst: [2, warning('outside-write'), CORRECT],
   no_lateWrite: [2, /^Not previewed, 3 events .*calls work after it has returned, which has no effect/, CORRECT],
   no_stepIfOverlapping: [2, /^Not previewed, 1 event .*reaches the step mail/, /\nNext: test the repair with .*$/],
-  no_forEach: [0, warning('unawaited-read'), UNLESS_HARMLESS],
+  no_forEach: [2, /^Failed.*was still running/, CORRECT],
   // Text is not compared, because correct repairs write fresh IDs.
   no_text: [0, undefined, DEPLOY],
   ok_ownSet: [0, warning('outside-write'), UNLESS_HARMLESS],
   ok_readsOwnWrite: [0, warning('outside-write'), UNLESS_HARMLESS],
   ok_ownLock: [0, warning('outside-write'), UNLESS_HARMLESS],
-  ok_caught: [0, warning('rejected-work'), UNLESS_HARMLESS],
-  ok_notFound: [0, warning('error-result'), UNLESS_HARMLESS],
-  ok_prefetch: [0, warning('unawaited-read'), UNLESS_HARMLESS],
+  no_caught: [2, /^Failed.*work\.emit/, CORRECT],
+  no_notFound: [2, /^Failed.*returned statusCode 404/, CORRECT],
+  no_prefetch: [2, /^Failed.*was still running/, CORRECT],
   // The balance is right, but the plan's version is not.
   ok_setAndCounter: [2, /as real ones do \(app\.version\)/, CORRECT],
 };

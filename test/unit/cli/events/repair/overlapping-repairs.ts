@@ -53,9 +53,9 @@ export const REPAIRS: Readonly<Record<string, string>> = {
   ok_lockOfAccount: ADD_DIFFERENCE,
   ok_lockOfPayment: CORRECT_PAYMENT,
   ok_ownSet: "await ownUpdate('SET credits = :n', 200);",
-  ok_caught: "try { work.emit('', {}); } catch {} set('balance', 'credits', 200);",
-  ok_notFound: 'if (body.isTwin) return { statusCode: 404 }; add(-900);',
-  ok_prefetch: "void get('bonus', 'extra'); set('balance', 'credits', 200);",
+  no_caught: "try { work.emit('', {}); } catch {} set('balance', 'credits', 200);",
+  no_notFound: 'if (body.isTwin) return { statusCode: 404 }; add(-900);',
+  no_prefetch: "void get('bonus', 'extra'); set('balance', 'credits', 200);",
   ok_setAndCounter: ifWrong("update('SET credits = :n ADD version :one', { n: 200, one: 1 });"),
 };
 
