@@ -119,7 +119,7 @@ describe('OutboxUnread', () => {
       });
     return firesAt(alarms.get('OutboxUnread') ?? expect.fail('there is no alarm'), valuesOf, minutes * MINUTE);
   }
-  const waiting = { ApproximateNumberOfMessagesVisible: () => 3 };
+  const waiting = { ApproximateNumberOfMessagesVisible: (): number => 3 };
 
   it('fires when messages have waited for an hour without a reader, and clears when one starts', () => {
     const withReader = { ...waiting, NumberOfMessagesReceived: (minute: number) => (minute > 60 ? 1 : 0) };
@@ -129,7 +129,7 @@ describe('OutboxUnread', () => {
   });
 
   it.each([
-    ['a queue without a reader or messages', { ApproximateNumberOfMessagesVisible: () => 0 }],
+    ['a queue without a reader or messages', { ApproximateNumberOfMessagesVisible: (): number => 0 }],
     ['a FIFO group behind a message that is retried', { ...waiting, NumberOfEmptyReceives: () => 15 }],
     ['a backlog behind a rate limit', { ...waiting, NumberOfMessagesReceived: () => 60 }],
     [
