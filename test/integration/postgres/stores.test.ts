@@ -172,9 +172,10 @@ describeStores({
     await f.send(async () => {}, { source: 'outbox:', id: `${KEY}#1`, event: { types: ['receipt'] } });
     await f.clear();
 
-    await f.send(f.handler(async (_event, work) => work.emit('ship', {})));
+    await f.send(f.handler(async (_event, work) => void ['ship', 'receipt'].map((topic) => work.emit(topic, {}))));
 
-    expect(await f.stage.items('outbox')).toContainEqual(expect.objectContaining({ id: `${KEY}#2`, topic: 'ship' }));
+    const messages = (await f.stage.items('outbox')).map(({ id, topic }) => `${String(id).at(-1)} ${topic}`);
+    expect(messages.sort()).toEqual(['1 receipt', '2 ship']);
   },
 
   async 'keeps the alsoOnce names of events and of messages apart'(f) {
