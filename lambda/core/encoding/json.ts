@@ -4,61 +4,48 @@
  *
  * If an object repeats a key, the last value wins, as in `JSON.parse`. The event ID, the handler and the outbox all use
  * the same parsed value, so they cannot disagree.
- *
- * @see https://tc39.es/proposal-json-parse-with-source/
  */
 
 import { UserError } from '../user-error.ts';
 
-type Reviver = (key: string, value: unknown, context?: { readonly source?: string }) => unknown;
+/** Sixteen digits where a value can start. A string can match too, but not a hexadecimal ID or one of digits only. */
+const MAY_HOLD_LARGE_INTEGER = /\d{16}(?<=(?:^|[:,[])\s*-?\d{16})/;
 
-const parseWith: (text: string, reviver?: Reviver) => unknown = JSON.parse;
-
-// Parsing with a reviver is several times slower, so it runs only where 16 digits in a row occur.
-const MAY_HOLD_LARGE_INTEGER = /\d{16}/;
+/** Each string and number of valid JSON. */
+const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const INTEGER = /^-?\d+$/;
-
-const keepDigits: Reviver = (_key, value, context) => {
-  if (typeof value !== 'number' || Number.isSafeInteger(value)) return value;
-  const source = context?.source;
-  return source !== undefined && INTEGER.test(source) ? BigInt(source) : value;
-};
 
 /** @throws SyntaxError for text that is not JSON. */
 export function parseJson(text: string): unknown {
-  if (!MAY_HOLD_LARGE_INTEGER.test(text)) return parseWith(text);
-  try {
-    if (hasRawJson(JSON)) return parseWith(text, keepDigits);
-    parseWith(text);
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-  }
-  return parseWithoutReviver(text);
+  const value: unknown = JSON.parse(text);
+  if (!MAY_HOLD_LARGE_INTEGER.test(text)) return value;
+
+  // Each large number is replaced by a position in this list, which is added to a value that no other number reaches.
+  const large: (number | bigint)[] = [];
+  const indexed = text.replace(TOKENS, (token) => {
+    if (token.startsWith('"') || Math.abs(Number(token)) < FIRST_INDEX) return token;
+    const isExact = !INTEGER.test(token) || Number.isSafeInteger(Number(token));
+    return String(FIRST_INDEX + large.push(isExact ? Number(token) : BigInt(token)) - 1);
+  });
+  return large.some((each) => typeof each === 'bigint') ? restoreNumbers(JSON.parse(indexed), large) : value;
 }
 
+/** Leaves room for a position in any list below 2^53. */
+const FIRST_INDEX = 9e15;
+
 /**
- * Parses the text with each number replaced by its position in a list, and restores the numbers without recursion.
- *
- * A reviver cannot do this everywhere. Node.js 20 gives it no source text, and it overflows the stack at a few thousand
- * levels. A nesting limit is no alternative, because stored bodies can be that deep and must still open.
- *
- * @param text Must be valid JSON.
+ * A reviver cannot do this. It is several times slower, Node.js 20 gives it no source text, and it overflows the stack at
+ * a few thousand levels, which stored bodies can have.
  */
-function parseWithoutReviver(text: string): unknown {
-  const numbers: unknown[] = [];
-  let isInString = false;
-  const indexed = text.replace(/\\.|"|-?\d[\d.eE+-]*/g, (source) => {
-    if (source === '"') isInString = !isInString;
-    if (isInString || source === '"') return source;
-    return String(numbers.push(keepDigits('', Number(source), { source })) - 1);
-  });
-  const root = { value: parseWith(indexed) };
+function restoreNumbers(value: unknown, large: readonly unknown[]): unknown {
+  const root = { value };
   const pending: object[] = [root];
   for (let parent = pending.pop(); parent !== undefined; parent = pending.pop()) {
     for (const key of Array.isArray(parent) ? parent.keys() : Object.keys(parent)) {
-      const value = Reflect.get(parent, key);
-      if (typeof value === 'object' && value !== null) pending.push(value);
-      else if (typeof value === 'number') Reflect.set(parent, key, numbers[value]);
+      const member = Reflect.get(parent, key);
+      if (typeof member === 'object' && member !== null) pending.push(member);
+      else if (typeof member === 'number' && member >= FIRST_INDEX)
+        Reflect.set(parent, key, large[member - FIRST_INDEX]);
     }
   }
   return root.value;
@@ -76,7 +63,7 @@ const hasRawJson = (json: object): json is RawJson => 'rawJSON' in json;
  */
 export function rawJson(text: string): unknown {
   if (hasRawJson(JSON)) return JSON.rawJSON(text);
-  const value = parseWith(text);
+  const value: unknown = JSON.parse(text);
   if (JSON.stringify(value) === text) return value;
   throw new UserError(
     'This runtime cannot write a large integer as JSON without changing it. Use Node.js 22 or later.',
