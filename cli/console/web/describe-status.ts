@@ -16,6 +16,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   ignored: 'No handler matched. If the event type is right, add a handler, and then apply it with:',
   expired: 'Skipped, because it may be older than the dedup window. An earlier delivery may have applied it.',
   discarded: 'An operator discarded this event.',
+  unclaimed:
+    'Received, but no attempt has started. The provider was not acknowledged, so it should send the event again.',
   archived: 'The inbox record has expired. Only the history remains.',
 };
 

@@ -54,6 +54,13 @@ export interface Reconciled extends Coverage, Pick<Evidence, 'recordedSinceMs'> 
   readonly failedRoutes: ReadonlySet<string>;
 }
 
+/** The fields of a history record that say whether its event was received. */
+interface RecordedState {
+  readonly state: string;
+  /** Until this time, an `accepted` event without an inbox row was never claimed. */
+  readonly earlyUntil?: EpochMs | undefined;
+}
+
 export interface ReconcileDeps {
   readonly source: Source;
   readonly api: ProviderApi;
@@ -61,9 +68,7 @@ export interface ReconcileDeps {
   readonly client: Pick<ProviderClient, 'get'>;
   readonly inbox: { readonly readMany: ReadRecords };
   /** `undefined` when event history is off. */
-  readonly history:
-    | { readMany(keys: readonly string[]): Promise<ReadonlyMap<string, { readonly state: string }>> }
-    | undefined;
+  readonly history: { readMany(keys: readonly string[]): Promise<ReadonlyMap<string, RecordedState>> } | undefined;
   readonly places: OtherPlaces;
   /** When the receiver was first deployed, if known. */
   readonly createdAt?: EpochMs | undefined;
@@ -189,7 +194,8 @@ async function* lookUp(
       continue;
     }
     const row = rows.get(each.event.key);
-    const recorded = records?.get(each.event.key)?.state;
+    const { state, earlyUntil = 0 } = records?.get(each.event.key) ?? {};
+    const recorded = state === 'accepted' && clock.now() < earlyUntil ? undefined : state;
     if (row === undefined)
       yield { ...each, outcome: await outcomeWithoutRow(source, each.event, recorded, clock.now(), places) };
     else yield { ...each, row, outcome: recorded === 'discarded' ? DISCARDED : outcomeOfRow(row, clock.now()) };

@@ -73,11 +73,11 @@ export function buildSave(
   payload: StoredPayload | 'erase' | undefined,
   slots: SlotWrites = payload === 'erase' ? EMPTY_ALL_SLOTS : new Map(),
 ): UpdateItemCommandInput {
-  const { key, revision, expiresAt, tags, bodyId, ...fields } = record;
+  const { key, revision, expiresAt, tags, bodyId } = record;
   const { partition, position } = indexKeysOf(timelineOf(record), key, record.receivedAt, record.itemIndex);
   const attributes: Readonly<Record<string, AttributeValue | undefined>> = {
     revision: { N: String(revision + 1) },
-    record: { S: JSON.stringify({ v: VERSION, ...fields }) },
+    record: encodeRecord(record),
     [HISTORY.timeIndex]: { S: partition },
     [HISTORY.indexSortKey]: { S: position },
     [HISTORY.ttlAttribute]: expiresAt === undefined ? undefined : { N: String(expiresAt) },
@@ -110,6 +110,24 @@ export function buildSave(
     ExpressionAttributeNames: placeholdersOf(Object.keys(attributes)),
     ExpressionAttributeValues: values,
   };
+}
+
+/**
+ * Like `buildSave`, after a record that was not read. Another writer's record can have the same revision, such as an
+ * erasure's tombstone, so the condition compares the whole record.
+ */
+export function buildReplace(table: string, expected: HistoryRecord, record: HistoryRecord): UpdateItemCommandInput {
+  const save = buildSave(table, record, undefined);
+  return {
+    ...save,
+    ConditionExpression: `${save.ConditionExpression} AND #record = :expected`,
+    ExpressionAttributeValues: { ...save.ExpressionAttributeValues, ':expected': encodeRecord(expected) },
+  };
+}
+
+/** The omitted fields are attributes of their own. */
+function encodeRecord({ key, revision, expiresAt, tags, bodyId, ...fields }: HistoryRecord): AttributeValue {
+  return { S: JSON.stringify({ v: VERSION, ...fields }) };
 }
 
 const stringValue = (S: string | undefined): AttributeValue | undefined => (S === undefined ? undefined : { S });

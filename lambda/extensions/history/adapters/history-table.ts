@@ -1,4 +1,10 @@
-import { BatchGetItemCommand, type DynamoDBClient, GetItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
+import {
+  BatchGetItemCommand,
+  type DynamoDBClient,
+  GetItemCommand,
+  UpdateItemCommand,
+  type UpdateItemCommandInput,
+} from '@aws-sdk/client-dynamodb';
 import { queryItems } from '../../../adapters/dynamodb/query-items.ts';
 import { itemOf } from '../../../adapters/dynamodb/send-commit.ts';
 import { isConditionFailed } from '../../../adapters/dynamodb/translate-error.ts';
@@ -8,6 +14,7 @@ import type { EpochMs } from '../../../core/time.ts';
 import type { HistoryRecord } from '../records/history-record.ts';
 import type { SlotWrites } from '../records/route-response.ts';
 import {
+  buildReplace,
   buildSave,
   decodeHistoryRecord,
   decodePayload,
@@ -45,6 +52,8 @@ export interface HistoryTable {
   readResponseBodies(key: string): Promise<ReadonlyMap<EpochMs, Uint8Array>>;
   /** @returns `false` if the stored revision is no longer the record's. */
   save(record: HistoryRecord, payload?: StoredPayload | 'erase', slots?: SlotWrites): Promise<boolean>;
+  /** Saves a change without a read. @returns `false` if the stored record is not `expected`. */
+  replace(expected: HistoryRecord, record: HistoryRecord): Promise<boolean>;
   /**
    * Saves a record's first revision. If the record exists, returns it instead, which needs permission to read payloads.
    */
@@ -62,6 +71,16 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
   async function read(key: string): Promise<HistoryRecord | undefined> {
     const { Item } = await client.send(new GetItemCommand({ ...itemAt(key), ...metadataOnly() }));
     return Item === undefined ? undefined : decodeHistoryRecord(Item);
+  }
+
+  async function update(input: UpdateItemCommandInput): Promise<boolean> {
+    try {
+      await client.send(new UpdateItemCommand(input));
+      return true;
+    } catch (error) {
+      if (isConditionFailed(error)) return false;
+      throw error;
+    }
   }
 
   return {
@@ -96,15 +115,8 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
       const { Item } = await client.send(new GetItemCommand({ ...itemAt(key), ...withResponseBodies() }));
       return Item === undefined ? new Map() : decodeResponseBodies(Item);
     },
-    async save(record, payload, slots) {
-      try {
-        await client.send(new UpdateItemCommand(buildSave(table, record, payload, slots)));
-        return true;
-      } catch (error) {
-        if (isConditionFailed(error)) return false;
-        throw error;
-      }
-    },
+    save: (record, payload, slots) => update(buildSave(table, record, payload, slots)),
+    replace: (expected, record) => update(buildReplace(table, expected, record)),
     async create(record, payload) {
       const input = { ...buildSave(table, record, payload), ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
       try {

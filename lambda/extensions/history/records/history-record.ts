@@ -1,12 +1,12 @@
 import type { FailureSummary, ParkReason } from '../../../core/outcome.ts';
-import { days, type EpochMs, type EpochSeconds, plus, toEpochSeconds } from '../../../core/time.ts';
+import { days, type EpochMs, type EpochSeconds, epochMs, plus, toEpochSeconds } from '../../../core/time.ts';
 import type { RecordedResponse } from './route-response.ts';
 
 /**
  * An event's state in history, which determines its retention. The inbox is the authority on the event's status.
  *
- * - `accepted`: claimed during its delivery. The state stays the same after a successful first attempt, which saves a
- *   write.
+ * - `accepted`: its delivery has claimed it, or tried to. The state stays the same after a successful first attempt,
+ *   which saves a write.
  * - `queued`, `parked`: unfinished, so the record does not expire.
  * - `finished`: finished after it had been in another state.
  * - `ignored`: it had no handler. `expired`: its source dropped it as too old.
@@ -61,6 +61,11 @@ export interface HistoryRecord {
   readonly rowKeyAt?: EpochMs | undefined;
   /** For an ignored event: the end of the dedup window in force at its receipt. Absent if that was `forever`. */
   readonly backfillUntil?: EpochMs | undefined;
+  /**
+   * Marks an *early* record, which was created beside the claim and so does not show that the claim succeeded. A row
+   * cannot expire before this time. A later claim removes the mark.
+   */
+  readonly earlyUntil?: EpochMs | undefined;
   readonly parkReason?: ParkReason | undefined;
   /**
    * The provider's time for the event. It is recorded only if the event expired, to show why.
@@ -100,6 +105,10 @@ export const isRetained = ({ state, erased }: HistoryRecord): boolean =>
  */
 export const isDiscardedDelivery = ({ state, discarded }: HistoryRecord, receivedAt: EpochMs): boolean =>
   state === 'discarded' && receivedAt <= (discarded?.at ?? 0);
+
+/** Whether a missing inbox row proves that the record's event was never claimed. */
+export const isEarly = ({ state, earlyUntil = epochMs(0) }: HistoryRecord, now: EpochMs): boolean =>
+  state === 'accepted' && now < earlyUntil;
 
 /** Whether the record's TTL has passed. DynamoDB can take several days to delete an expired item. */
 export const hasExpired = ({ expiresAt }: HistoryRecord, now: EpochMs): boolean =>

@@ -130,6 +130,20 @@ it('event history separates ignored, discarded and parked events from missing on
   expect([resent, noted.join()]).toEqual([['lost'], expect.stringContaining('events backfill')]);
 });
 
+it('an event that history recorded before its claim is missing, until the inbox may have forgotten it', async () => {
+  await start('stripe');
+  scene.remember({ id: 'unclaimed' }, { id: 'old' });
+  const records = new Map([
+    ['stripe#unclaimed', { state: 'accepted', earlyUntil: ago(-1) }],
+    ['stripe#old', { state: 'accepted', earlyUntil: ago(1) }],
+  ]);
+  scene.deployment.history = async () => ({ readMany: async () => records }) as never;
+
+  const { printed } = await scene.reconcile(RESEND);
+
+  expect([printed[0], resent]).toEqual([expect.stringContaining('1 unconfirmed, 1 missing'), ['unclaimed']]);
+});
+
 describe("reconcile's coverage", () => {
   it('includes a disabled endpoint with the same URL, and its events are resent to the endpoint that replaced it', async () => {
     await start('stripe');

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createTestSystem, isHistoryCall } from '../../../support/history/test-system.ts';
+import { newRecord } from '../../../../lambda/extensions/history/records/history-record.ts';
+import { createTestSystem, HISTORY_QUEUE, isHistoryCall } from '../../../support/history/test-system.ts';
 
 async function aQueuedSource() {
   const h = await createTestSystem();
@@ -68,5 +69,51 @@ describe('history requests for a queued event', () => {
 
     expect(await h.record()).toMatchObject({ state: 'finished', erased: { by: 'robin' }, tags: [] });
     expect((await h.items())[0]).not.toHaveProperty('payload');
+  });
+});
+
+describe("history requests for a batch's entries", () => {
+  const entries = (count: number) =>
+    Array.from({ length: count }, (_, n) => ({ id: `e${n}`, type: 'paid', customer: 'cus_7' }));
+
+  it.each([20, 300])('are two for each of %i entries, and a few for the batch', async (count) => {
+    const h = await createTestSystem();
+    const start = h.stage.calls.length;
+
+    await h.deliverBatch(entries(count));
+    if (count > 100) await h.work().then(() => h.workAll(HISTORY_QUEUE));
+    await h.workAll();
+
+    expect(h.stage.calls.length - start - 4 * count).toBeLessThan(10);
+    expect(await h.json('events list --source batch --status processed --limit 1000')).toHaveLength(count);
+    expect(await h.services.history?.read('batch#e7')).toMatchObject({ state: 'finished', tags: ['cus_7'] });
+  });
+
+  it("keep the tombstone that an erasure created before the entry's record", async () => {
+    const h = await createTestSystem();
+    h.setOutage(true);
+    await h.deliverBatch(entries(1));
+    h.setOutage(false);
+    h.clock.advance(10_000);
+    const erased = { at: h.clock.now(), by: 'robin', reason: 'request' };
+    const record = newRecord('batch#e0', { types: ['paid'], receivedAt: h.clock.now(), itemIndex: 0 }, 30);
+    await h.services.history?.save({ ...record, erased }, 'erase');
+
+    await h.workAll();
+
+    expect(await h.services.history?.read('batch#e0')).toMatchObject({ erased, tags: [], bodyId: undefined });
+  });
+
+  it('store no body for a redelivery whose entries are all erased', async () => {
+    const h = await createTestSystem();
+    await h.deliverBatch(entries(3));
+    await h.workAll();
+    await h.run('events erase --tag cus_7 --reason request --yes');
+    h.clock.advance(1000);
+
+    await h.deliverBatch(entries(3));
+    await h.workAll();
+
+    expect((await h.items()).filter((item) => 'payload' in item)).toEqual([]);
   });
 });
