@@ -1,12 +1,15 @@
 /** Adds to a stored inbox row the attributes that earlier releases did not write, as far as they can be derived. */
 import type { Fields } from '../core/encoding/fields.ts';
 import type { FailureKind, FailureKinds } from '../core/failure-kind.ts';
+import { ALSO_SOURCE } from '../core/inbox/change-name.ts';
 import { AMBIGUOUS_ID } from '../core/inbox/inbox-row.ts';
 import { isRecord } from '../core/unknown-value.ts';
 
 /** Returns the row's attributes as this release would have stored them. */
 export function upgradeRow(row: Fields): Fields {
-  const { lastError } = row;
+  const { lastError, source, expiresAt } = row;
+  // Up to 0.23.1, the row of an `alsoOnce` name expired with its dedup window.
+  if (expiresAt !== undefined && String(source).startsWith(ALSO_SOURCE)) return { ...row, dedupUntil: expiresAt };
   if (!isRecord(lastError) || lastError['kind'] !== undefined) return row;
   return {
     ...row,

@@ -39,7 +39,7 @@ export async function noteUnerasable(
     (await mayBeInPostgres(services, events)) &&
       "results, messages and keys in PostgreSQL's oncehook_events and oncehook_sequences tables",
     'outbox messages, queue messages and their large bodies',
-    '`serialize` and `order` keys, logs, backups, exported files and whatever your handlers stored',
+    '`alsoOnce` names, `serialize` and `order` keys, logs, backups, exported files and whatever your handlers stored',
   ];
   terminal.note('Erasure cannot reach:');
   for (const place of [...unselected, ...(events.length > 0 ? ofSelected : [])])

@@ -85,16 +85,14 @@ const takeName = (table: string, request: CommitRequest, name: ChangeName): Put 
  * rejected. Each clause allows one case:
  * - no event holds the name;
  * - this event holds it, because an operator cleared the event and it must not be superseded by itself;
- * - the holder's dedup window has ended, but TTL has not deleted the row yet, which can take days;
  * - an operator cleared the name, so that the twin can be applied.
  */
-const nameIsFree = (request: CommitRequest): Omit<Put, 'TableName' | 'Item'> => ({
-  ConditionExpression: 'attribute_not_exists(id) OR appliedAs = :mine OR expiresAt <= :now OR #status = :cleared',
-  ExpressionAttributeNames: { '#status': 'status' },
-  ExpressionAttributeValues: encodeItem({
-    ':mine': request.claim.event.key,
-    ':now': Math.floor(request.committedAt / 1000),
-    ':cleared': 'cleared',
-  }),
-  ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
-});
+function nameIsFree({ claim }: CommitRequest): Omit<Put, 'TableName' | 'Item'> {
+  const isReplay = claim.notes.wasCleared === true;
+  return {
+    ConditionExpression: `attribute_not_exists(id)${isReplay ? ' OR appliedAs = :mine' : ''} OR #status = :cleared`,
+    ExpressionAttributeNames: { '#status': 'status' },
+    ExpressionAttributeValues: encodeItem({ ...(isReplay && { ':mine': claim.event.key }), ':cleared': 'cleared' }),
+    ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
+  };
+}

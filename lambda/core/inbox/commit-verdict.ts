@@ -25,8 +25,8 @@ export type CommitVerdict =
   | { readonly kind: 'lock-lost' }
   /** A newer event of this resource was applied before. */
   | { readonly kind: 'superseded' }
-  /** Another event holds the `alsoOnce` name. `facts` are the digests that it stored. */
-  | { readonly kind: 'applied-as'; readonly key: string; readonly facts?: string | undefined }
+  /** An event holds the `alsoOnce` name, whose row this is. */
+  | { readonly kind: 'applied-as'; readonly row: InboxRow }
   /** One of the handler's conditions failed. `index` is the zero-based position among its writes. */
   | { readonly kind: 'condition-failed'; readonly index: number }
   /** A transaction conflict or throttling. The same commit may succeed if it is retried. */
@@ -87,7 +87,7 @@ export function readCancellation(
     // If the row has since been deleted, the name is free and the commit can be retried.
     return nameRow?.appliedAs === undefined
       ? { kind: 'busy', reason: 'conflict' }
-      : { kind: 'applied-as', key: nameRow.appliedAs, facts: nameRow.facts };
+      : { kind: 'applied-as', row: nameRow };
   }
   if (failed(positions.order) || failed(positions.sharedOrder)) return { kind: 'superseded' };
   if (failed(positions.lock)) return { kind: 'lock-lost' };

@@ -1,3 +1,4 @@
+import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import type { Handler } from '../../../lambda/core/handler/handler.ts';
 import { Permanent } from '../../../lambda/core/handler/handler-errors.ts';
@@ -37,7 +38,7 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
   /** Marks a row as cleared, as `oncehook inbox clear` does. */
   const clear = async (protocol: Protocol, id: string): Promise<void> => {
     const { expiresAt: _, ...row } = (await rowOf(protocol, id)) ?? {};
-    await protocol.stage.put('inbox', { ...row, status: 'cleared' });
+    await protocol.stage.put('inbox', { ...row, status: 'cleared', history: [] });
   };
 
   it.each([
@@ -124,8 +125,8 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
 
   it.each([
     [14 * DAY_MS - 1, 'duplicate'],
-    [14 * DAY_MS, 'processed'],
-  ])('is remembered for exactly the deduplication window: after %d ms its twin is %s', async (later, expected) => {
+    [14 * DAY_MS, 'parked'],
+  ])('skips twins for exactly the deduplication window: after %d ms its twin is %s', async (later, expected) => {
     const { process, clock } = await make();
     await process(snapshot, creditOnce());
     clock.advance(later);
@@ -166,7 +167,7 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     expect(await process(anEvent({ receivedAt: clock.now() }), failing)).toMatchObject(FAILED);
   });
 
-  it('is not applied again by a parked twin after the alsoOnce name expires, unless olderThanWindow is "process"', async () => {
+  it('is not applied again by a parked twin after TTL has deleted a name of 0.23.1, unless olderThanWindow is "process"', async () => {
     const protocol = await make();
     const { stage, process, clock, parked } = protocol;
     const mailed: string[] = [];
@@ -180,6 +181,7 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     );
     await process(snapshot, creditOnce());
     clock.advance(15 * DAY_MS);
+    await stage.client.send(new DeleteItemCommand({ TableName: TABLES.inbox, Key: { id: { S: 'also:#invoice 7' } } }));
 
     expect(await process(thin, creditOnce())).toMatchObject({ kind: 'parked', reason: 'expired' });
     expect(await process(thin, mailing)).toMatchObject({ kind: 'parked', reason: 'expired' });

@@ -4,7 +4,7 @@ import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts'
 import { supersessionsOf } from '../../../cli/records/sequence-report.ts';
 import { planReset, resetSequence } from '../../../cli/sequence/reset.ts';
 import { forTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
-import { toIso } from '../../../lambda/core/time.ts';
+import { days, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type OrderRule, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import type { Body } from '../../support/postgres/fixture.ts';
@@ -60,8 +60,6 @@ async function reset(f: StoreFixture, key: string): Promise<void> {
     await resetSequence(sequences, planned, { at: toIso(f.clock.now()), by: 'test', reason: 'wrong unit' });
   }
 }
-
-const earlierIds = [{ eventId: 'old', idRule: 2, onOtherBody: 'ambiguous' }] as const;
 
 describeStores({
   async 'orders the sources of one scope together'(f) {
@@ -187,18 +185,61 @@ describeStores({
       { lastSequence: '1796119239123.9', holder: 'a#a3' },
     ]);
   },
+});
 
-  async 'marks earlier IDs, so that an earlier release sees a duplicate'(f) {
-    await f.send(f.handler(credit), { event: { idRule: 3, earlierIds } });
+const named = (f: StoreFixture) =>
+  f.handler(async (event, work) => {
+    work.alsoOnce('payment', { amount: event.body.sequence });
+    await credit(event, work);
+  });
+const LATE_TWIN = { kind: 'parked', reason: 'permanent', error: { name: 'LateTwin' } };
+const nameRowOf = async (f: StoreFixture) => (await f.stage.items('inbox')).find(({ id }) => id === 'also:#payment');
 
-    expect(await f.send(f.handler(credit), { id: 'old' })).toMatchObject({ kind: 'duplicate' });
+describeStores({
+  async 'skips a twin until the window ends, and then parks it until the name is cleared'(f) {
+    await f.send(named(f));
+    expect(await nameRowOf(f)).not.toHaveProperty('expiresAt');
+    f.clock.advance(days(14) - 1000);
+    expect(await f.send(named(f), { id: 'in time' })).toMatchObject({ kind: 'duplicate' });
+    f.clock.advance(1000);
+
+    for (const sequence of [1, 2]) expect(await f.send(named(f), { id: 'late', sequence })).toMatchObject(LATE_TWIN);
+    expect(await f.balance()).toBe(10);
+
+    await f.clear('also:#payment');
+    expect(await f.send(named(f), { id: 'late', sequence: 2 })).toMatchObject({ kind: 'processed' });
+    expect(await f.send(named(f), { id: 'its twin', sequence: 2 })).toMatchObject({ kind: 'duplicate' });
+    expect(await f.balance()).toBe(20);
   },
 
-  async 'sends the messages of a SQL commit even if an earlier release took its marker'(f) {
-    const racing = f.handler(credit, () => f.send(async () => {}, { id: 'old' }));
+  async 'parks a late twin before its step, although PostgreSQL has pruned the name'(f) {
+    await f.send(named(f));
+    f.clock.advance(days(15));
+    await f.sql('delete from oncehook.oncehook_events');
+    let calls = 0;
+    const calling = f.handler(credit, async (_event, work) => {
+      work.alsoOnce('payment');
+      await work.step('call', async () => ++calls);
+    });
 
-    await f.send(racing, { event: { idRule: 3, earlierIds } });
+    expect([await f.send(calling, { id: 'late' }), calls]).toMatchObject([LATE_TWIN, 0]);
+  },
 
-    expect([await f.balance(), await f.payloads()]).toEqual(f.isSql ? [10, ['evt_1']] : [0, []]);
+  async 'parks the holder of a name if it is sent again after its own row has expired'(f) {
+    await f.send(named(f));
+    f.clock.advance(days(15));
+    await f.sql('delete from oncehook.oncehook_events');
+
+    expect([await f.send(named(f)), await f.balance()]).toMatchObject([LATE_TWIN, 10]);
+  },
+
+  async 'removes the TTL of a name from 0.23.1 when it parks a late twin'(f) {
+    await f.send(named(f));
+    const { dedupUntil, ...row } = (await nameRowOf(f)) ?? {};
+    await f.stage.put('inbox', { ...row, expiresAt: dedupUntil });
+    f.clock.advance(days(15));
+
+    expect(await f.send(named(f), { id: 'late' })).toMatchObject(LATE_TWIN);
+    expect(await nameRowOf(f)).toEqual({ ...row, dedupUntil });
   },
 });

@@ -38,6 +38,14 @@ export const oneOf =
     return times === 1 ? [] : [`I1: one change was applied ${times} times`];
   };
 
+/** Checks that `e1` was applied once, and that its twin `e2` was neither applied nor skipped. */
+export function lateTwinIsParked(state: State): readonly string[] {
+  const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S?.endsWith('#e2'));
+  const status = row?.['status']?.S;
+  const isDecided = status === undefined || status === 'processed' || status === 'superseded';
+  return [...once('e1')(state), ...oneOf('e1', 'e2')(state), ...(isDecided ? [`I2: the late twin is ${status}`] : [])];
+}
+
 /** Checks that the newest version is stored, and that no event was applied twice. */
 export const newest =
   (last: string, ...ids: readonly string[]) =>

@@ -157,6 +157,7 @@ async function aStack({ ttlDelayMs, hasRecord }: Options) {
       const { rows } = await pglite.query<{ id: string }>('select id from applied');
       return [...sent, ...[...rows, ...(await stage.items('accounts'))].map(({ id }) => String(id))];
     },
+    parkedRows: async () => (await stage.items('inbox')).filter(({ status }) => status === 'parked'),
     /** The IDs that are parked as `expired`. */
     expired: () => [
       ...queues
@@ -230,7 +231,7 @@ describe.each([
   });
 
   it("a SQL handler does not apply a parked event whose twin's row expired under an earlier window", async () => {
-    const { deploy, send, passHours, clock, applied, expired } = await aStack({ ttlDelayMs, hasRecord: true });
+    const { deploy, send, passHours, clock, applied, parkedRows } = await aStack({ ttlDelayMs, hasRecord: true });
     const at = clock.now();
     const twin = { payment: 'in_1', failsUntil: at + 1 };
     await deploy(1);
@@ -241,6 +242,7 @@ describe.each([
 
     await send('sql', 'twin', at, twin);
 
-    expect([await applied(), expired()]).toEqual([['first'], ['twin']]);
+    expect(await applied()).toEqual(['first']);
+    expect(await parkedRows()).toMatchObject([{ eventId: 'twin', lastError: { name: 'LateTwin' } }]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { hours } from '../../../lambda/core/time.ts';
+import { days, hours } from '../../../lambda/core/time.ts';
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
-import { aLedger } from '../../support/history/a-bad-release.ts';
+import { aLedger, credit } from '../../support/history/a-bad-release.ts';
 
 it('the advice for late-name pays once for a failed, a parked and a timed-out attempt', async () => {
   const h = await aLedger();
@@ -53,4 +53,33 @@ it.each(['events show', 'inbox show'])('the commands that %s advises reach the s
   const { printed } = await h.run(`${show} ledger e1 --stack Oncehook-test`);
 
   expect(printed.join('\n')).toContain('`npx oncehook inbox list --all --status claimed --stack Oncehook-test`');
+});
+
+it.each([
+  ['discards it', ['to discard'], { first: 500 }],
+  ['clears the name and redrives it', ['clear one', 'to redrive'], { first: 500, late: 500 }],
+])('a twin on day 15 stays parked until the operator %s with the printed commands', async (_, labels, balances) => {
+  const h = await aLedger();
+  const paid: Handler = async (event, work) => {
+    work.alsoOnce('paid:1001');
+    await credit(500)(event, work);
+  };
+  h.release('named', { on: { paid } });
+  await h.pay('first');
+  h.clock.advance(days(15));
+  await h.pay('late');
+  await h.run('dlq redrive --id late --yes');
+  await h.workAll();
+  expect(await h.balances()).toEqual({ first: 500 });
+
+  const shown = (await h.run('events show late')).printed.join('\n');
+  const follow = (label: string) => {
+    const command = new RegExp(`${label} +npx oncehook (.*)`).exec(shown)?.[1] ?? expect.fail(shown);
+    return h.run(`${command.replace('NAME', 'paid:1001').replaceAll("'", '')} --yes`);
+  };
+  expect((await follow('list names')).printed.join()).toContain('paid:1001');
+  for (const label of labels) expect(await follow(label)).toMatchObject({ code: 0 });
+  await h.workAll();
+
+  expect([await h.balances(), await h.json('dlq list')]).toEqual([balances, []]);
 });

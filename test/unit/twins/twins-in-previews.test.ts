@@ -40,7 +40,7 @@ it.each(['b1', '--source ledger --release bad'])('events replay %s says when ide
   expect(notes).toContain('A key changes if you have renamed its step, or added, moved, changed or removed alsoOnce.');
 });
 
-it("a twin's preview warns that it is applied once the name has expired", async () => {
+it("a twin's preview warns that it is parked after the name's dedup window", async () => {
   const h = await aLedger();
   h.release('good', { on: { paid: naming('in_1') } });
   await h.pay('first');
@@ -51,8 +51,9 @@ it("a twin's preview warns that it is applied once the name has expired", async 
   const { notes } = await h.run('events replay twin --reason again --yes');
   await h.workAll();
 
-  expect(notes).toContain('has not expired');
-  expect(await h.balances()).toEqual({ first: 10, twin: 10 });
+  expect(notes).toContain('parked after the dedup window');
+  expect(await h.balances()).toEqual({ first: 10 });
+  expect(await h.json('inbox list')).toMatchObject([{ lastError: { name: 'LateTwin' } }]);
 });
 
 it("an ordered twin's preview warns that a newer event supersedes it, although its name is free", async () => {

@@ -8,7 +8,13 @@ import { decideClaim } from '../../../core/inbox/claim-verdict.ts';
 import { expiryOf, mayBeForgotten } from '../../../core/inbox/dedup-window.ts';
 import type { EventOrder } from '../../../core/inbox/order.ts';
 import type { EpochMs } from '../../../core/time.ts';
-import { compareWithHolder, findTwin, findTwinConflict, type TwinFound } from '../../../process/handler/find-twin.ts';
+import {
+  compareWithHolder,
+  findTwin,
+  findTwinConflict,
+  judgeHeldName,
+  type TwinFound,
+} from '../../../process/handler/find-twin.ts';
 import { retryWrite } from '../../../process/retry-write.ts';
 import { possiblyApplied } from '../../../process/settle.ts';
 import type { Attempt, ProcessDeps } from '../../../process/store.ts';
@@ -111,8 +117,8 @@ async function checkName(
     const holderRow = await read(holder);
     const isExpired = holderRow === undefined || decideClaim(holderRow, claim.token, now).kind === 'forgotten';
     if (!isCleared && !isExpired) {
-      if (name.facts === undefined || nameRow?.appliedAs === holder)
-        return compareWithHolder(name, holder, nameRow?.facts);
+      if (nameRow?.appliedAs === holder) return judgeHeldName(claim, name, nameRow, now);
+      if (name.facts === undefined) return { kind: 'applied-as', key: holder };
       // The holder is not yet marked in DynamoDB, so its facts come from its record. That takes a new statement,
       // because the record may have been committed while `lockName` waited.
       const held = decodeOutput((await store.readOutput(holder)) ?? '{}').alsoOnce;

@@ -1,8 +1,10 @@
+import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { expect } from 'vitest';
 import type { Handler, OrderRule } from '../../../../lambda/core/handler/handler.ts';
 import { Permanent } from '../../../../lambda/core/handler/handler-errors.ts';
 import { days } from '../../../../lambda/core/time.ts';
 import { afterCommit } from '../../../../lambda/postgres.ts';
+import { TABLES } from '../../config.ts';
 import { type Body, type Cases, createGate, type Fixture } from '../fixture.ts';
 
 const order: OrderRule<Body> = { resource: () => 'sub_1', sequence: (event) => event.body.sequence };
@@ -181,7 +183,10 @@ export const ORDER_CASES = {
       ['active', 1],
     ] as const) {
       for (const source of ['snapshot', 'thin'])
-        await f.send({ order, handle: setPlan(f, plan, plan) }, { source, id: plan, sequence });
+        await f.send(
+          { order: { ...order, scope: 'plans' }, handle: setPlan(f, plan, plan) },
+          { source, id: plan, sequence },
+        );
     }
 
     expect(await planOf(f)).toBe('canceled');
@@ -221,9 +226,10 @@ export const ORDER_CASES = {
     expect(await f.balance()).toBe(20);
   },
 
-  async 'frees a name after the dedup window'(f) {
+  async 'frees a name of 0.23.1 once TTL has deleted its row'(f) {
     await f.send(twin(f));
     f.clock.advance(days(15));
+    await f.stage.client.send(new DeleteItemCommand({ TableName: TABLES.inbox, Key: { id: { S: 'also:#payment' } } }));
 
     expect(await f.send(twin(f), { id: 'later' })).toMatchObject({ kind: 'processed' });
   },
