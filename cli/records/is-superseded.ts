@@ -5,7 +5,7 @@
  */
 
 import { withTenants } from '../../lambda/authoring/tenant-sources.ts';
-import { isStale, sequencesOf } from '../../lambda/core/inbox/sequence.ts';
+import { judgeSequence, sequencesOf } from '../../lambda/core/inbox/sequence.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { once } from '../../lambda/core/once.ts';
 import { readInput } from '../../lambda/process/handler/handler-input.ts';
@@ -46,7 +46,7 @@ export function createIsSuperseded(
     for (const { key, holder } of sequencesOf(event, input.order)) {
       const last = await sequences.read(key);
       // A tie is left to the worker, because its outcome can depend on the name that the handler gives the change.
-      if (isStale(last, { ...input.order, tie: 'apply' }, holder)) return true;
+      if (judgeSequence(last, { ...input.order, tie: 'apply' }, holder) === 'stale') return true;
     }
     return false;
   }

@@ -2,7 +2,7 @@ import type { Update } from '@aws-sdk/client-dynamodb';
 import { decodeItem, encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { EventOrder } from '../../core/inbox/order.ts';
-import type { SequenceEntry, SequenceReset, SequenceRow } from '../../core/inbox/sequence.ts';
+import { newerSeconds, type SequenceEntry, type SequenceReset, type SequenceRow } from '../../core/inbox/sequence.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 
 /** The format version of a sequence row. A row without `v` is version 1. */
@@ -10,26 +10,32 @@ const VERSION = '1';
 
 /**
  * Advances a sequence, or fails the commit if a newer event was applied. The last clause admits the event that set the
- * current number, so that an operator's replay is not superseded by itself.
+ * current number, so that an operator's replay is not superseded by itself. A time in milliseconds must also not
+ * overwrite a later time in seconds.
  */
-export const buildAdvanceSequence = (
+export function buildAdvanceSequence(
   table: string | undefined,
   { key, holder }: SequenceEntry,
   order: EventOrder,
-): Update => ({
-  TableName: table,
-  Key: { resource: { S: key } },
-  UpdateExpression: 'SET lastSequence = :sequence, eventId = :eventId, v = :version',
-  ConditionExpression:
-    `attribute_not_exists(lastSequence) OR lastSequence ${order.tie === 'apply' ? '<=' : '<'} :sequence ` +
-    'OR (lastSequence = :sequence AND eventId = :eventId)',
-  ExpressionAttributeValues: {
-    ':sequence': { N: order.sequence },
-    ':eventId': { S: holder },
-    ':version': { N: VERSION },
-  },
-  ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
-});
+): Update {
+  const seconds = newerSeconds(order);
+  return {
+    TableName: table,
+    Key: { resource: { S: key } },
+    UpdateExpression: 'SET lastSequence = :sequence, eventId = :eventId, v = :version',
+    ConditionExpression:
+      `attribute_not_exists(lastSequence) OR lastSequence ${order.tie === 'apply' ? '<=' : '<'} :sequence ` +
+      (seconds === undefined ? '' : 'AND NOT (lastSequence BETWEEN :from AND :to AND eventId <> :eventId) ') +
+      'OR (lastSequence = :sequence AND eventId = :eventId)',
+    ExpressionAttributeValues: {
+      ':sequence': { N: order.sequence },
+      ':eventId': { S: holder },
+      ':version': { N: VERSION },
+      ...(seconds && { ':from': { N: seconds.from }, ':to': { N: seconds.to } }),
+    },
+    ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
+  };
+}
 
 /** Sets a sequence and appends the audit record, unless an event has advanced it since it was `seen`. */
 export const buildResetSequence = (

@@ -1,13 +1,14 @@
 import type { OrderRule, WebhookEvent } from '../handler/handler.ts';
 import { Permanent } from '../handler/handler-errors.ts';
-import { timestampToSequence } from './sequence-number.ts';
+import { isWholeSeconds, timestampToSequence } from './sequence-number.ts';
 
 /** An event's position among the events of one resource. */
 export interface EventOrder {
   readonly resource: string;
   /** Decimal text. Only a timestamp can have a fraction. */
   readonly sequence: string;
-  readonly tie: 'drop' | 'apply';
+  /** `park` is the default for a time in whole seconds, which two changes can share. */
+  readonly tie: 'drop' | 'apply' | 'park';
   readonly scope?: string | undefined;
 }
 
@@ -41,7 +42,8 @@ export function readOrder<Body>(rule: OrderRule<Body>, event: WebhookEvent<Body>
   }
   // UTF-8 replaces every lone surrogate with the same character, so two different resources could share a key.
   if (!resource.isWellFormed()) throw new Permanent("the order's resource must be well-formed Unicode");
-  return { resource, sequence: toDigits(rule.sequence(event)), tie: rule.tie ?? 'drop', scope: rule.scope };
+  const sequence = toDigits(rule.sequence(event));
+  return { resource, sequence, tie: rule.tie ?? (isWholeSeconds(sequence) ? 'park' : 'drop'), scope: rule.scope };
 }
 
 function toDigits(sequence: unknown): string {

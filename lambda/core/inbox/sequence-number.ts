@@ -23,6 +23,13 @@ export function timestampToSequence(text: string): string | undefined {
 /** Returns -1, 0 or 1 as `a` is lower than, equal to or higher than `b`. */
 export const compareSequences = (a: string, b: string): number => Math.sign(Number(scale(a) - scale(b)));
 
+/** From 2001 to 2286, a time has 10 digits in seconds, and 13 in milliseconds. */
+export const isInSeconds = (sequence: string): boolean => /^\d{10}$/.test(sequence);
+export const isInMilliseconds = (sequence: string): boolean => /^\d{13}\b/.test(sequence);
+
+/** Whether the sequence looks like a time without a fraction of a second, in either unit. */
+export const isWholeSeconds = (sequence: string): boolean => /^\d{10}(000)?$/.test(sequence);
+
 function scale(sequence: string): bigint {
   const [whole, decimals = ''] = sequence.split('.');
   return BigInt(`${whole}${decimals.padEnd(SCALE, '0')}`);

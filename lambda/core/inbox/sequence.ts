@@ -10,7 +10,7 @@
 import type { ChangeName } from './change-name.ts';
 import { inboxKey, sequenceKey, sourceOfMessage } from './inbox-key.ts';
 import type { EventOrder } from './order.ts';
-import { compareSequences } from './sequence-number.ts';
+import { compareSequences, isInMilliseconds, isInSeconds, isWholeSeconds } from './sequence-number.ts';
 import { forTenant, splitTenant } from './tenant-keys.ts';
 
 /** One sequence that an event takes part in. */
@@ -61,11 +61,41 @@ export function sequencesOf(
   return [own, { key: sequenceKey(scopeOf(event.source, scope), resource), holder: event.key }];
 }
 
-/** Whether the commit would reject the event. It stays stale unless an operator resets the sequence. */
-export function isStale(stored: StoredSequence | undefined, order: EventOrder, holder: string): boolean {
-  if (stored === undefined) return false;
-  const ahead = compareSequences(order.sequence, stored.sequence);
-  return ahead < 0 || (ahead === 0 && order.tie === 'drop' && stored.holder !== holder);
+type Position = Pick<EventOrder, 'sequence' | 'tie'>;
+
+/**
+ * What a stored sequence means for an event. The commit rejects the event in every case but `in-order`. A `stale` event
+ * stays stale unless an operator resets the sequence.
+ */
+export function judgeSequence(
+  stored: StoredSequence | undefined,
+  order: Position,
+  holder: string,
+): 'in-order' | 'stale' | 'tie' | 'mixed-units' {
+  if (stored === undefined) return 'in-order';
+  const compare = (sequence: string, last: string) => {
+    const ahead = compareSequences(sequence, last);
+    if (ahead !== 0) return ahead > 0 ? 'in-order' : 'stale';
+    if (order.tie === 'apply' || stored.holder === holder) return 'in-order';
+    return order.tie === 'park' ? 'tie' : 'stale';
+  };
+  const found = compare(order.sequence, stored.sequence);
+  if (isInSeconds(order.sequence) && isInMilliseconds(stored.sequence))
+    return compare(`${order.sequence}000`, stored.sequence) === found ? found : 'mixed-units';
+  if (isInMilliseconds(order.sequence) && isInSeconds(stored.sequence) && stored.holder !== holder)
+    return compare(order.sequence, `${stored.sequence}000`) === found ? found : 'mixed-units';
+  return found;
+}
+
+/**
+ * For a time in milliseconds, the stored times in seconds that {@link judgeSequence} does not let it overwrite, although
+ * they are lower numbers.
+ */
+export function newerSeconds({ sequence, tie }: Position): { readonly from: string; readonly to: string } | undefined {
+  if (!isInMilliseconds(sequence)) return undefined;
+  const includesOwnSecond = tie !== 'apply' && isWholeSeconds(sequence);
+  const from = Number(sequence.slice(0, 10)) + (includesOwnSecond ? 0 : 1);
+  return isInSeconds(String(from)) ? { from: String(from), to: '9999999999' } : undefined;
 }
 
 export const isSamePosition = (a: StoredSequence | undefined, b: StoredSequence): boolean =>

@@ -52,7 +52,8 @@ export async function applyInTransaction(
     const { order, alsoOnce: preparedName } = phase.unit;
     const known = { order, alsoOnce: preparedName, isEarly: true };
     const before = (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, known));
-    if (before !== undefined) return { end: 'rollback', value: before };
+    const doubt = before?.kind === 'order-doubt' && before.awaitsName ? before : undefined;
+    if (before !== undefined && doubt === undefined) return { end: 'rollback', value: before };
     const newer = claim.lock && (await store.advanceEpoch(claim.lock.key, claim.lock.epoch));
     if (newer !== undefined) return { end: 'rollback', value: staleEpoch(newer, phase.steps.recorded()) };
 
@@ -100,7 +101,7 @@ export async function applyInTransaction(
     // lets a replay with an equal sequence run, because the replay may be a twin of the applied event.
     // It also lets an earlier mismatch run, whatever its sequence.
     const isUndecided = isNewName || claim.notes.wasCleared === true || claim.notes.dispute !== undefined;
-    const after = isUndecided ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
+    const after = (isUndecided ? await checkChange(attempt, store, { order, alsoOnce }) : undefined) ?? doubt;
     if (after !== undefined) return { end: 'rollback', value: after };
     // This comes last, so that a conflict or a lost connection is still retried, and a twin is still skipped.
     const swallowed = transaction.swallowed();

@@ -1,7 +1,7 @@
 /** Every statement that Oncehook runs on its own tables. `handler/postgres-store.ts` explains how they fit together. */
 import { DATABASE_UNAVAILABLE } from '../../../core/handler/sql-handler.ts';
 import type { EventOrder } from '../../../core/inbox/order.ts';
-import type { StoredSequence } from '../../../core/inbox/sequence.ts';
+import { newerSeconds, type StoredSequence } from '../../../core/inbox/sequence.ts';
 import type { EpochSeconds } from '../../../core/time.ts';
 import type { SqlQuery } from './database.ts';
 import { namedError } from './errors.ts';
@@ -163,14 +163,19 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
       return row?.['output'] ?? undefined;
     },
     async advanceSequence(key, holder, { sequence, tie }) {
+      const seconds = newerSeconds({ sequence, tie });
       // The upsert itself accepts allowed ties and the event that already holds the sequence, because a rejection costs
       // extra reads. PostgreSQL's `xmax` is 0 on a newly inserted row.
       const [row] = await query(
         `${upsertSequence}
          where ${exactSequence('s')} ${tie === 'apply' ? '<=' : '<'} ${exactSequence('excluded')}
+           ${seconds === undefined ? '' : 'and not (s.sequence between $4::numeric and $5::numeric and s.holder <> $6)'}
            or (s.sequence = excluded.sequence and s.holder = excluded.holder)
          returning (xmax = 0)::text as created`,
-        encodePosition(key, holder, sequence),
+        [
+          ...encodePosition(key, holder, sequence),
+          ...(seconds === undefined ? [] : [seconds.from, seconds.to, encodeKey(holder)]),
+        ],
       );
       if (row === undefined) return 'stale';
       return row['created'] === 'true' ? 'created' : 'advanced';

@@ -51,6 +51,17 @@ it('supersedes an older event without sending it', async () => {
 });
 
 it.each([
+  ['the same time in whole seconds', '1796000000b'],
+  ['an older time in milliseconds', '1795999999000'],
+])('parks an event with %s without sending it', async (_what, id) => {
+  const h = await anOrderedRoute();
+
+  for (const each of ['1796000000', id]) await h.send(each);
+
+  expect([h.saved, await h.statusOf(id)]).toEqual([['1796000000'], 'parked']);
+});
+
+it.each([
   ['whose response was lost', true],
   ['that was never sent', false],
 ])('says whether the route may have applied a superseded event %s', async (_what, wasSent) => {
