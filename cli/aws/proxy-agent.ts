@@ -10,7 +10,7 @@ export interface ProxyOptions {
   /** Overrides the environment, including `NO_PROXY`. The empty string means no proxy. */
   readonly proxy: string | undefined;
   /** The trusted certificates, if they are not Node's own. */
-  readonly ca: string[] | undefined;
+  readonly ca: (string | Buffer)[] | undefined;
   readonly warn: (message: string) => void;
 }
 

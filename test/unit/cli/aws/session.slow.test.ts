@@ -126,6 +126,33 @@ describe('the AWS profile and Region', () => {
     expect(await run(flags)).toMatchObject({ code: 1, signed: [], notes: expect.stringContaining(message) });
   });
 
+  describe.each([
+    ['cdk.json', 'a Windows-1252 byte', Buffer.from('{"profile":"keys","context":{"team":"Café"}}', 'latin1')],
+    ['.cdk.json', 'a stray comma', '{"profile":"keys",}'],
+  ])('when %s has %s', (file, _fault, content) => {
+    beforeEach(() => writeFileSync(join(home, file), content));
+
+    it.each(['', '--profile keys', '--region us-east-2'])('are not guessed for the flags "%s"', async (flags) => {
+      expect(await run(flags)).toMatchObject({
+        code: 1,
+        signed: [],
+        notes: expect.stringMatching(/--profile and --region\. Cannot read .*cdk\.json/),
+      });
+    });
+
+    it.each([
+      ['--profile bare --region us-east-2', {}],
+      ['', { CDK_PROFILE: 'bare', CDK_REGION: 'us-east-2' }],
+    ])('are taken from the flags "%s" and the environment %j, with a warning', async (flags, env) => {
+      setEnv(env);
+      expect(await run(flags)).toMatchObject({
+        code: 0,
+        signed: ['BARE us-east-2'],
+        notes: expect.stringContaining('warning: Cannot read'),
+      });
+    });
+  });
+
   it('are rejected for the emulator', async () => {
     expect((await run('--profile keys', {}, 'stats')).notes).toContain('--profile requires --stack');
   });
@@ -181,6 +208,18 @@ describe('a proxy', async () => {
       expect(tunnels).toBe(isUsed ? requests.length : 0);
     },
   );
+
+  it.each([
+    ['a Latin-1 comment', Buffer.from(`# Société\n${cert}`, 'latin1')],
+    ['the encoding UTF-16', Buffer.from(`\ufeff${cert}`, 'utf16le')],
+  ])('is trusted through a CA bundle that has %s', async (_title, bundle) => {
+    const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
+    const port = await listen(createTlsServer({ cert, key }, mockAws));
+    writeFileSync(join(home, 'ca.pem'), bundle);
+    setEnv({ AWS_ENDPOINT_URL: `https://127.0.0.1:${port}`, AWS_CA_BUNDLE: join(home, 'ca.pem') });
+
+    expect(await run()).toMatchObject({ code: 0, signed: ['DEFAULT eu-central-1'] });
+  });
 
   it('carries plain HTTP requests', async () => {
     const onRequest = vi.fn(mockAws);
