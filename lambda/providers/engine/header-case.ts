@@ -108,7 +108,8 @@ export function headerCaseProblems(preset: AnyPreset): readonly string[] {
     `no header matches ${names.join(', ')}, because header names must be lower case. ` +
       'If the source has never received an event, write them in lower case, but never list a credential in headers. ' +
       'Otherwise a retry could get another ID and be applied twice. To keep the IDs, remove each entry that has such ' +
-      'a name from id, type, eventTime.from, headers and retryHeaders, and from those lists in earlierIdRules, even if ' +
-      'that leaves []. Use lower case in the other fields',
+      'a name from id, type, eventTime.from, headers and retryHeaders, and from those lists in earlierIdRules. If the ' +
+      'name is in an inner list that joins several values, remove that whole inner list. Do so even if that leaves []. ' +
+      'Use lower case in the other fields',
   ];
 }

@@ -141,6 +141,12 @@ describe('a capitalized header name', () => {
     expect(event).toEqual(expect.objectContaining(expected));
   });
 
+  it('in a joined ID is refused with the advice to remove the whole inner list', () => {
+    const refusal = refusalOf(aCustomPreset({ id: [[{ header: 'X-Shop' }, byId]] }));
+
+    expect(refusal).toContain('remove that whole inner list');
+  });
+
   it('works in the lists of headers, in other signatures and in a URL check', async () => {
     const provider = aCustomPreset({
       scheme: hmacScheme({ header: 'X-S' }),
