@@ -17,7 +17,7 @@
  * no row, and has no period.
  *
  * Races, and what stops them:
- * - Rows were written while no sweep kept the record, before an upgrade or during a rollback. The update requires a
+ * - Rows were written while no sweep kept the record, for example while it was failing. The update requires a
  *   `sweptAtMs` within the last hour. If that fails, the sweep samples the inbox, where `expiresAt` minus `processedAt`
  *   is a row's window.
  * - A deployment updates the sweep before or after the functions that write rows. Readers widen each period by

@@ -23,7 +23,7 @@ export function openPositions(file: string | undefined): (logicalId: string) => 
     set(shardId, position) {
       kept.set(`${logicalId} ${shardId}`, position);
       if (file === undefined) return;
-      // The format version is stored as an extra entry in the list of positions, so earlier releases ignore it.
+      // The format version is stored as an extra entry in the list of positions.
       replaceFile(file, JSON.stringify([['v', DATA_VERSION], ...kept]));
     },
   });

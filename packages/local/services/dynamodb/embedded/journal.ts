@@ -31,10 +31,7 @@ export interface Journal {
   readonly hasImported: boolean;
 }
 
-/**
- * The journal's first line, which carries the format version. It is written as a harmless `ListTables` action, so that
- * release 7e2a0ef can still open the file.
- */
+/** The journal's first line, which carries the format version. It is a `ListTables` action, so replaying it changes nothing. */
 const HEADER = { v: DATA_VERSION, kind: 'action', action: 'ListTables', input: {} } as const;
 
 type Line = Entry & { readonly v?: number; readonly hasImported?: boolean };
