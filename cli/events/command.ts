@@ -21,7 +21,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
   const events = program
     .command('events')
     .summary('search, retry, repair and erase received events')
-    .description('Works with event history. Enable it with `history: true` on the construct.')
+    .description('Searches event history, and acts on the events in it.')
     .addHelpText('after', HELP);
 
   for (const add of COMMANDS) add(events, context, end);

@@ -24,7 +24,7 @@ export function jobFromProps(scope: Construct, id: string, props: OncehookProps)
     ),
     layers: layers.map(folderOf),
     release: Token.isUnresolved(props.release) ? null : props.release,
-    omitHistory: String(props.history ?? false) === 'false',
+    omitHistory: String(props.history) === 'false',
     targetKinds: Object.fromEntries(readTargets(props.targets).map(({ name, kind }) => [name, kind])),
     // False for stacks that this run will not deploy, such as in `cdk list` and the local emulator.
     target: Stack.of(scope).bundlingRequired ? cpu : 'host',

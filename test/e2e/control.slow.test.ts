@@ -26,7 +26,7 @@ const project = (url: string) => ({
     import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
     import { Oncehook } from ${JSON.stringify(join(ROOT, 'lib/oncehook.ts'))};
     const stack = new Stack(new App(), 'Shop');
-    new Oncehook(stack, 'Webhooks', { entry: 'webhooks.ts', secrets: { app: new Secret(stack, 'App') }, history: true });`,
+    new Oncehook(stack, 'Webhooks', { entry: 'webhooks.ts', secrets: { app: new Secret(stack, 'App') } });`,
   'webhooks.ts': `
     import { defineSources, forward, onceConsumer, RetryLater, stripe } from 'oncehook';
     const on = { '*': forward('${url}', { secret: 'app' }), receipt: async (event, work) => work.emit('receipt', {}) };

@@ -22,7 +22,7 @@ const PROJECT = {
   'app.mjs': `
     import { App, Stack } from 'aws-cdk-lib/core';
     import { Oncehook } from ${JSON.stringify(join(ROOT, 'lib/oncehook.ts'))};
-    new Oncehook(new Stack(new App(), 'Shop'), 'Webhooks', { entry: 'webhooks.ts', history: true });`,
+    new Oncehook(new Stack(new App(), 'Shop'), 'Webhooks', { entry: 'webhooks.ts' });`,
   'webhooks.ts': `
     import { defineSources, onceConsumer, standardWebhooks } from 'oncehook';
     const emit = async ({ body }, work) => body.data.topics.forEach((topic) => work.emit(topic, {}));

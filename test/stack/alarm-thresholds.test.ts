@@ -42,6 +42,7 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
   StreamFailures: { quiet: [0, 0], firing: [1, 0] },
   EventsInFlight: { quiet: [79_999, 79_999], firing: [0, 80_000] },
   DeliveriesInFlight: { quiet: [79_999, 79_999], firing: [0, 80_000] },
+  HistoryOverdue: { quiet: [0, 1440 * MINUTE_MS - 1], firing: [0, 1441 * MINUTE_MS] },
   DeliveriesDlq: { quiet: [0, 0], firing: [0, 1] },
 };
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { aStack } from '../support/stack/a-stack.ts';
+import { aStack, CORE } from '../support/stack/a-stack.ts';
 import { onlyResource } from '../support/stack/template.ts';
 
-const { template } = aStack();
+const { template } = aStack(CORE);
 const { Properties: bucket } = onlyResource(template, 'AWS::S3::Bucket');
 
 describe('the bodies bucket', () => {
@@ -44,7 +44,7 @@ describe('the bodies bucket', () => {
     ['prod', 'RetainExceptOnCreate', 'Retain'],
     ['dev', 'Delete', 'Delete'],
   ])('in stage %s has the deletion policy %s', (stage, ...policies) => {
-    const found = onlyResource(aStack({ context: { stage } }).template, 'AWS::S3::Bucket');
+    const found = onlyResource(aStack({ context: { ...CORE.context, stage } }).template, 'AWS::S3::Bucket');
 
     expect([found.DeletionPolicy, found.UpdateReplacePolicy]).toEqual(policies);
   });

@@ -125,12 +125,13 @@ describe('the EventWarnings alarm', () => {
   });
 
   it.each([
-    ['fires for an event with a warning', { statusCode: 500 }, true],
+    ['fires for an event with a warning', 'paid', true],
     ['stays quiet for an event without one', undefined, false],
-  ])('%s', async (_what, result, fires) => {
+  ])('%s', async (_what, unusedName, fires) => {
     const built = aStack();
     const telemetry = createTelemetry(`Oncehook/${built.stack.stackName}`);
-    const warning = defineSources({ stripe: { provider: stripe(), on: { paid: async () => result } } });
+    const paid: Handler = async (_event, work) => void (unusedName && work.alsoOnce(unusedName));
+    const warning = defineSources({ stripe: { provider: stripe(), on: { paid } } });
     const receiver = await createReceiver(warning, SECRETS, undefined, undefined, { telemetry });
 
     await receiver.sendSigned('stripe', stripeEvent(false));

@@ -9,7 +9,28 @@ describe('event history', () => {
   const named = (prefix: string) => Object.entries(resourcesOf(template)).find(([id]) => id.startsWith(prefix))?.[1];
 
   it('adds no resource, permission or variable when it is off', () => {
-    expect(JSON.stringify(resourcesOf(aStack().template))).not.toMatch(/History|HISTORY/);
+    expect(JSON.stringify(resourcesOf(aStack({ context: { history: false } }).template))).not.toMatch(
+      /History|HISTORY/,
+    );
+  });
+
+  it.each([
+    [{}, '14'],
+    [{ dedupWindowDays: 35 }, '35'],
+    [{ dedupWindowDays: 36 }, '35'],
+    [{ dedupWindowDays: 'forever' }, '35'],
+    [{ dedupWindowDays: 95, history: true }, '95'],
+    [{ dedupWindowDays: 'forever', history: true }, '"forever"'],
+  ])('with the settings %j keeps payloads for %s days, without effects', (context, days) => {
+    const variables = JSON.stringify(lambda(aStack({ context }).template, 'Receive').Properties.Environment);
+
+    expect(variables.replaceAll('\\', '')).toContain(`"days":${days}}`);
+  });
+
+  it('only adds resources, so that enabling it replaces none', () => {
+    const [off, on] = [{ history: false }, {}].map((context) => Object.keys(resourcesOf(aStack({ context }).template)));
+
+    expect(on).toEqual(expect.arrayContaining([...(off ?? []), expect.stringContaining('HistoryTable')]));
   });
 
   it('has a table with a TTL, and with the same keys and indexes as the table in the tests', () => {

@@ -1,11 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { OPERATOR_ACTIONS } from '../../lambda/contract.ts';
-import { aStack, DELIVERING, EVERYTHING, RECONCILING, type StackOptions } from '../support/stack/a-stack.ts';
+import { aStack, CORE, DELIVERING, EVERYTHING, RECONCILING, type StackOptions } from '../support/stack/a-stack.ts';
 import { resourcesOfType } from '../support/stack/template.ts';
 import { grantsOf, type Policy } from './policy-statements.ts';
 
 const policyOf = (options: StackOptions = {}): Policy =>
-  Object.values(resourcesOfType(aStack(options).template, 'AWS::IAM::ManagedPolicy'))[0]?.Properties;
+  Object.values(
+    resourcesOfType(
+      aStack({ ...options, context: { ...CORE.context, ...options.context } }).template,
+      'AWS::IAM::ManagedPolicy',
+    ),
+  )[0]?.Properties;
 const operatorGrants = (options: StackOptions = {}): readonly string[] =>
   grantsOf(policyOf(options).PolicyDocument.Statement).toSorted();
 

@@ -11,7 +11,7 @@ const read = (context: Readonly<Record<string, unknown>>) => readSettings(contex
 
 it('a first deployment needs no settings', () => {
   expect(readContext({})).toEqual({ stage: 'dev', removalPolicy: 'destroy' });
-  expect(read({}).maxAttempts).toBe(5);
+  expect(read({}).joinMs).toBe(1500);
 });
 
 it('parsed settings are valid input, so they can also be set in code', () => {

@@ -33,7 +33,8 @@ describe('two stages in one account', () => {
     'cannot conflict, because each name in %s is generated or starts with the stack name',
     (stage) => {
       for (const [id, { Type, Properties }] of Object.entries(resourcesOf(aStack({ context: { stage } }).template))) {
-        if (REFERS.includes(Type)) continue;
+        // The name of an inline policy belongs to its role.
+        if (REFERS.includes(Type) || Type === 'AWS::IAM::Policy') continue;
         for (const property of PHYSICAL_NAMES) {
           const name = Properties[property];
           if (name === undefined) continue;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { aStack } from '../support/stack/a-stack.ts';
+import { aStack, CORE } from '../support/stack/a-stack.ts';
 import { lambda, onlyResource, resourcesOfType } from '../support/stack/template.ts';
 
-const { template } = aStack();
+const { template } = aStack(CORE);
 const sweep = lambda(template, 'OutboxSweep').Properties;
 const rule = onlyResource(template, 'AWS::Events::Rule').Properties;
 

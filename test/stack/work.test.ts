@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { aStack } from '../support/stack/a-stack.ts';
+import { aStack, CORE } from '../support/stack/a-stack.ts';
 import { lambda, mapping, onlyResource, queue, resourcesOfType } from '../support/stack/template.ts';
 
-const stackWith = (context: Readonly<Record<string, unknown>> = {}) => aStack({ context }).template;
+const stackWith = (context: Readonly<Record<string, unknown>> = {}) =>
+  aStack({ context: { ...CORE.context, ...context } }).template;
 const work = (context: Readonly<Record<string, unknown>> = {}) => lambda(stackWith(context), 'RetriesWork').Properties;
 
-const { template } = aStack();
+const { template } = aStack(CORE);
 const { Properties: events } = mapping(template, 'RetriesWork');
 
 describe('the work function', () => {

@@ -33,7 +33,7 @@ export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
 export async function openControl(services: EventServices, command: 'retry' | 'park'): Promise<HistoryServices> {
   if (services.history === undefined) {
     throw new UserError(
-      `events ${command} needs event history. Set \`history: true\` on the construct and deploy; it then works for events that fail afterwards. Nothing was changed.`,
+      `events ${command} needs event history. Remove \`history: false\` from the construct and deploy; it then works for events that fail afterwards. Nothing was changed.`,
     );
   }
   return requireHistory(services);

@@ -45,7 +45,7 @@ export const Empty = ({
 
 export const HistoryOff = (): VNode => (
   <p class="notice">
-    <strong>Event history is off.</strong> The inbox has no payloads, tags or ignored events. To record them, set{' '}
-    <code>history: true</code> on the Oncehook construct and deploy.
+    <strong>Event history is off.</strong> The inbox has no payloads, tags or ignored events. To record them, remove{' '}
+    <code>history: false</code> from the Oncehook construct and deploy.
   </p>
 );

@@ -53,7 +53,7 @@ describe('events list', () => {
 
   it('explains how to enable history', async () => {
     const h = await createTestSystem({ isOff: true });
-    expect(await h.run('events list')).toMatchObject({ code: 1, notes: expect.stringContaining('history: true') });
+    expect(await h.run('events list')).toMatchObject({ code: 1, notes: expect.stringContaining('history: false') });
   });
 
   it('works without the payload permission, whereas events export fails and names the policy', async () => {
