@@ -47,11 +47,11 @@ it('secret() reads a secret once in five minutes, even for concurrent calls', as
   values.set('arn:mail', 'first');
 
   expect(await Promise.all([secret('mail'), secret('mail')])).toEqual(['first', 'first']);
-  values.set('arn:mail', 'second');
+  values.set('arn:mail', 'rotated-key');
   vi.setSystemTime(Date.now() + 299_999);
   expect(await secret('mail')).toBe('first');
   vi.setSystemTime(Date.now() + 1);
-  expect(await secret('mail')).toBe('second');
+  expect(await secret('mail')).toBe('rotated-key');
   expect(asked).toEqual(['arn:mail', 'arn:mail']);
 });
 
