@@ -13,15 +13,17 @@ import type { Envelope } from '../core/queue/envelope.ts';
 import type { Slot } from '../core/queue/wait-state.ts';
 import { hasPlaceholder } from '../providers/engine/event-id.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
-import { hasChangedRules } from './event-ids.ts';
+import { hasChangedRules, lookUpLongerId } from './event-ids.ts';
+import { hasLongerIds } from './longer-id.ts';
 
 /**
  * Whether the envelope's ID or types may come from an earlier version of the ID rule. Whole batches are excluded,
- * because they are identified when they are split. An event gets no longer ID here, because history would then store an
- * erased payload again under that ID.
+ * because they are identified when they are split.
  */
 export const needsUpgrade = ({ provider }: Source, { idRule, itemIndex, eventId }: Envelope): boolean =>
-  idRule === undefined && itemIndex !== 'all' && (hasChangedRules(provider) || hasPlaceholder(eventId));
+  idRule === undefined &&
+  itemIndex !== 'all' &&
+  (hasChangedRules(provider) || hasPlaceholder(eventId) || hasLongerIds(provider));
 
 /** Whether IDs may depend on the request URL, which envelopes do not keep. */
 export const hashesUrl = ({ provider: { scheme } }: Source): boolean =>
@@ -44,7 +46,12 @@ export function upgradeEnvelope<E extends Envelope>(
   }
   const item = items[Number(envelope.itemIndex ?? 0)];
   if (item?.kind !== 'event') return envelope;
-  const { eventId, idRule, earlierIds, types } = item.event;
+  const { eventId, idRule, earlierIds, types, body } = item.event;
+  // The event keeps its ID, because history would store an erased payload again under the longer one. So only a
+  // redelivery that is claimed at the same moment as this message's first attempt can be missed.
+  const longer = lookUpLongerId(source.provider, envelope.eventId, body);
+  if (longer !== undefined) return { ...envelope, earlierIds: [longer] };
+  if (!hasChangedRules(source.provider) && !hasPlaceholder(envelope.eventId)) return envelope;
   if (!hashesUrl(source) && hasHadId(item.event, envelope.eventId))
     return { ...envelope, eventId, idRule, earlierIds, types };
   return isBatch ? envelope : { ...envelope, types };

@@ -47,6 +47,13 @@ export const hasChangedRules = ({ earlierIdRules, batch, classify }: AnyPreset):
 export const longerIdFor = ({ id, provider }: Source, body: unknown): string | undefined =>
   id === undefined && !hasChangedRules(provider) ? longerIdOf(provider, body) : undefined;
 
+/** The longer ID as an earlier ID, for an event that has another one, but may have a row under the longer ID. */
+export function lookUpLongerId(provider: AnyPreset, eventId: string, body: unknown): EarlierId | undefined {
+  const longer = hasChangedRules(provider) ? undefined : longerIdOf(provider, body);
+  if (longer === undefined || inboxEventId(longer) === eventId) return undefined;
+  return { eventId: inboxEventId(longer), idRule: ID_RULE, onOtherBody: 'duplicate' };
+}
+
 /** The event's ID, and its earlier IDs where they differ. */
 export function allIdsOf(context: IdContext, entry: Entry, current: Current): Ids {
   const { source, allHeaders } = context;
@@ -61,9 +68,8 @@ export function allIdsOf(context: IdContext, entry: Entry, current: Current): Id
     return { eventId: inboxEventId(longer), idRule: ID_RULE, earlierIds: [usual] };
   }
   // The source may have had no `id` function until this deployment, and so may have stored the event under its longer ID.
-  const replaced = hasChangedRules(provider) ? undefined : longerIdOf(provider, body);
-  if (replaced !== undefined && inboxEventId(replaced) !== eventId)
-    return { eventId, earlierIds: [{ eventId: inboxEventId(replaced), idRule: ID_RULE, onOtherBody: 'duplicate' }] };
+  const replaced = lookUpLongerId(provider, eventId, body);
+  if (replaced !== undefined) return { eventId, earlierIds: [replaced] };
   if (!hasChangedRules(provider) && literalIdAt(provider, allHeaders, body) === given) return { eventId };
 
   const earlierIds: EarlierId[] = [];

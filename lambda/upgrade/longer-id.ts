@@ -18,6 +18,9 @@ export function withLongerId<Preset extends AnyPreset>(preset: Preset, location:
   return Object.freeze({ ...preset, [LONGER_ID]: rule });
 }
 
+/** Whether the preset gives some events a longer ID. */
+export const hasLongerIds = (preset: AnyPreset): boolean => LONGER_ID in preset;
+
 /** The event's longer ID, or `undefined` if it has none. A copy of the preset with another `id` gives none. */
 export function longerIdOf(preset: AnyPreset, body: unknown): string | undefined {
   const rule: Rule | undefined = Reflect.get(preset, LONGER_ID);
