@@ -1,4 +1,6 @@
 /** Reads the history records of earlier releases. */
+import type { InboundEvent } from '../core/event.ts';
+import { inboxKey } from '../core/inbox/inbox-key.ts';
 import { isRepairSource } from '../core/repair.ts';
 import type { EpochMs } from '../core/time.ts';
 
@@ -30,3 +32,23 @@ export function upgradeHistoryRecord<Stored extends StoredRecord>(record: Stored
   const lacksQueuedAt = queuedAt === undefined && redrivenAt !== undefined && isRepairSource(key.replace(/#.*/s, ''));
   return lacksQueuedAt ? { ...record, queuedAt: redrivenAt } : record;
 }
+
+/**
+ * Yields the records that an entry of a batch has under its earlier IDs, because an earlier release parked it. Other
+ * entries may share such an ID, so a record counts only if it has the entry's delivery and position.
+ */
+export async function* recordsUnderEarlierIds<Stored extends Pick<InboundEvent, 'receivedAt' | 'itemIndex'>>(
+  read: (key: string) => Promise<Stored | undefined>,
+  { source, receivedAt, itemIndex, earlierIds = [] }: InboundEvent,
+): AsyncIterable<Stored> {
+  for (const { eventId } of earlierIds) {
+    const record = await read(inboxKey(source, eventId));
+    if (record?.receivedAt === receivedAt && record.itemIndex === itemIndex) yield record;
+  }
+}
+
+/** Whether an erased record still has responses or effects, which the `events erase` of 0.3.0 did not remove. */
+export const isPartlyErased = async (
+  { key, responses }: { readonly key: string; readonly responses?: unknown },
+  readEffects: (key: string) => Promise<readonly unknown[]>,
+): Promise<boolean> => responses !== undefined || (await readEffects(key)).length > 0;

@@ -19,7 +19,7 @@ export async function waitForHistory(
   { deployment }: HistoryServices,
   { clock, terminal }: Pick<Context, 'clock' | 'terminal'>,
 ): Promise<HistoryState> {
-  let why = 'That needs the policy in the output HistoryPayloadPolicyArn, from Oncehook 0.8.0 or later.';
+  let why = 'That needs the policy in the output HistoryPayloadPolicyArn.';
   function keepReason(error: Error): undefined {
     const { message } = error;
     unavailable(error);

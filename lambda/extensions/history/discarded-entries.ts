@@ -7,6 +7,7 @@ import { summarise } from '../../core/outcome.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
 import { days } from '../../core/time.ts';
+import { recordsUnderEarlierIds } from '../../upgrade/history.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { isDiscardedDelivery, TOMBSTONE_DAYS } from './records/history-record.ts';
 
@@ -47,15 +48,12 @@ export async function isErased(
 }
 
 async function isDiscarded({ table, inbox, clock }: DiscardDeps, entry: InboundEvent): Promise<boolean> {
-  const { key, source, receivedAt, itemIndex, earlierIds = [] } = entry;
+  const { key, receivedAt } = entry;
   const record = await table.read(key);
   if (record !== undefined) return isDiscardedDelivery(record, receivedAt);
 
-  // If an earlier release parked the entry, it was discarded under that release's ID, which other entries may share.
-  for (const { eventId } of earlierIds) {
-    const earlier = await table.read(inboxKey(source, eventId));
-    const isSameEntry = earlier?.receivedAt === receivedAt && earlier.itemIndex === itemIndex;
-    if (isSameEntry && isDiscardedDelivery(earlier, receivedAt)) return true;
+  for await (const earlier of recordsUnderEarlierIds((earlierKey) => table.read(earlierKey), entry)) {
+    if (isDiscardedDelivery(earlier, receivedAt)) return true;
   }
 
   // A parked batch can outlive the history record of a discarded entry. A parked entry loses its record only after a

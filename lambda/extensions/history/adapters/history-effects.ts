@@ -11,7 +11,7 @@ import { EFFECTS_ATTRIBUTES } from './history-item.ts';
 export interface HistoryEffects {
   /** @returns `false` if nothing was written: the record does not exist, is erased, or already has these effects. */
   add(key: string, effects: Effects): Promise<boolean>;
-  /** Newest first. It includes effects that the `events erase` of version 0.3.0 left in an erased record. */
+  /** Newest first. It does not check whether the record is erased. */
   read(key: string): Promise<readonly Effects[]>;
 }
 
