@@ -1,5 +1,5 @@
 import { withKinds } from '../../core/failure-kind.ts';
-import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../../core/handler/sql-handler.ts';
+import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED, RETRY_WROTE_NOTHING } from '../../core/handler/sql-handler.ts';
 import { isDelivered, type PostResult } from '../../core/ports.ts';
 import { type EpochMs, hours, milliseconds, seconds } from '../../core/time.ts';
 import { encodeResult } from '../../process/handler/handler-result.ts';
@@ -54,6 +54,8 @@ export function verdictOf(
   if (mark?.kind === 'misconfigured' && mark.reason === 'incomplete-record') {
     return { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: error.message } };
   }
+  if (mark?.kind === 'misconfigured' && mark.reason === 'retry-wrote-nothing')
+    return { kind: 'park', reason: 'permanent', error: RETRY_WROTE_NOTHING };
   // The cap keeps one wrong header from using up the retry period.
   const retryAfter = milliseconds(Math.min(readRetryAfter(response.retryAfter, call.now) ?? 0, hours(1)));
   return { kind: 'failed', error, retryAfter };

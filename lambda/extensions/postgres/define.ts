@@ -37,7 +37,8 @@ export interface PostgresOptions {
    */
   readonly isolation?: 'read committed' | 'repeatable read' | 'serializable';
   /**
-   * Warnings that you have reviewed. They are neither logged nor stored with events. No warning changes an outcome.
+   * Warnings that you have reviewed. They are neither logged nor stored with events. Ignoring `handler-error` or
+   * `retry-wrote-nothing` also lets such a run commit.
    * @default []
    */
   readonly ignoreWarnings?: readonly SqlWarning[];

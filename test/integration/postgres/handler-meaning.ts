@@ -69,7 +69,7 @@ const CASES: Cases = {
     expect([await send(handle), seen]).toEqual([{ kind: 'processed', attempt: 1 }, [10]]);
   },
 
-  async 'warns when a rerun or a retry writes nothing, but not for a later replay'({ db, send, library, ...f }) {
+  async 'parks a rerun or a retry that writes nothing, but not a later replay'({ db, send, library, ...f }) {
     const marking = (state: string) => {
       let isMarked = false;
       return db.handler(async (_event, { tx }) => {
@@ -82,8 +82,10 @@ const CASES: Cases = {
     const retried = marking('P0001');
     await send(retried);
 
-    expect(await send(retried)).toMatchObject({ kind: 'processed', warnings: ['retry-wrote-nothing'] });
-    expect(await send(marking('40001'), { id: 'rerun' })).toMatchObject({ warnings: ['retry-wrote-nothing'] });
+    const parked = { kind: 'parked', reason: 'permanent', error: { name: 'RetryWroteNothing' } };
+    expect(await send(retried)).toMatchObject(parked);
+    expect(await send(marking('40001'), { id: 'rerun' })).toMatchObject(parked);
+    expect(await send(db.handler(f.credit))).toMatchObject({ kind: 'processed' });
     await f.clear();
     expect(await send(retried)).toEqual({ kind: 'processed', attempt: 1 });
   },

@@ -55,6 +55,8 @@ function withMarker(pool: Pool): () => Promise<void> {
   };
 }
 
+const WROTE_NOTHING = { outcome: 'parked', error: { name: 'RetryWroteNothing' } };
+
 describe('a forwarded event', () => {
   async function serve(pool: Pool, body: () => unknown, options?: entry.PostgresOptions): Promise<Handler> {
     const handler = async () => Promise.resolve(body()).then(() => new Response());
@@ -66,24 +68,35 @@ describe('a forwarded event', () => {
     return forward(`http://127.0.0.1:${Object(server.address()).port}/webhook`, { secret: 'app' });
   }
 
-  it("gets the retry-wrote-nothing warning when it commits no writes after an earlier attempt's writes were rolled back", async () => {
+  it("is parked if it writes nothing after an earlier attempt's writes were rolled back", async () => {
     const pool = ambient(aPool());
 
-    expect(await lastOutcome(await serve(pool, withMarker(pool)))).toMatchObject({
-      outcome: 'processed',
-      warnings: ['retry-wrote-nothing'],
-    });
+    expect(await lastOutcome(await serve(pool, withMarker(pool)))).toMatchObject(WROTE_NOTHING);
   });
 
-  it('gets the retry-wrote-nothing warning when it commits no writes after an earlier attempt lost its connection', async () => {
+  it('is not called again after the retry that wrote nothing', async () => {
+    const pool = ambient(aPool());
+    let calls = 0;
+    const body = () => (++calls === 1 ? pool.query(INSERT).then(() => Promise.reject(new Error('down'))) : undefined);
+
+    expect([await lastOutcome(await serve(pool, body)), calls]).toMatchObject([WROTE_NOTHING, 2]);
+  });
+
+  it('commits a retry without writes if retry-wrote-nothing is ignored', async () => {
+    const pool = ambient(aPool());
+
+    const outcome = await lastOutcome(await serve(pool, withMarker(pool), { ignoreWarnings: ['retry-wrote-nothing'] }));
+
+    expect([outcome?.outcome, outcome?.warnings]).toEqual(['processed', undefined]);
+  });
+
+  it('is parked if it writes nothing after an earlier attempt lost its connection', async () => {
     const pool = ambient(aPool());
     const lose = [
       () => pool.query(INSERT).then(() => caught(pool.query('select pg_terminate_backend(pg_backend_pid())'))),
     ];
 
-    expect(await lastOutcome(await serve(pool, () => lose.pop()?.()))).toMatchObject({
-      warnings: ['retry-wrote-nothing'],
-    });
+    expect(await lastOutcome(await serve(pool, () => lose.pop()?.()))).toMatchObject(WROTE_NOTHING);
   });
 
   it('gets only the warnings that are not ignored', async () => {

@@ -2,9 +2,9 @@
  * Reports the errors of code whose result `db.nodeRoute` does not receive: Express handlers behind a router or `next()`,
  * handlers that respond first, and NestJS controllers behind an interceptor.
  *
- * Such an error raises a warning instead of a rollback, because a correct application may turn an error into a 2xx on
- * purpose, and an error after the response can come too late to roll back. The commit never waits for this code. Only
- * the response does, briefly, so that the warning can reach the event.
+ * Such an error rolls the event back, even if middleware turns it into a 2xx. After the response it can come too late
+ * for that, and raises a warning. The commit never waits for this code. Only the response does, briefly, so that the
+ * warning can reach the event.
  */
 import { deferred } from '../../../core/deferred.ts';
 import { describeFailure } from '../../../core/failure.ts';
@@ -20,12 +20,14 @@ const STILL_RUNNING =
 export interface LaterHandlers {
   /** Whether any of them has returned a promise. */
   readonly hasPromises: boolean;
+  /** The first error of any of them. */
+  readonly failure: { readonly error: unknown } | undefined;
   /** Observes what a handler returned. Returns a value that settles in the same way. */
   follow(returned: unknown): unknown;
   /** Records an error. It is reported once the response is known to be a 2xx. */
   onError(error: unknown): void;
-  /** Call when the response is a 2xx. Returns whether a handler has failed. */
-  onSuccess(): boolean;
+  /** Call when a 2xx response is about to commit. */
+  onSuccess(): void;
   /**
    * Waits at most `limit` for the handlers' promises or the first error.
    *
@@ -57,6 +59,9 @@ export function watchLaterHandlers(warn: Warn, key: string): LaterHandlers {
     get hasPromises() {
       return hasPromises;
     },
+    get failure() {
+      return failure;
+    },
     onError,
     follow(returned) {
       if (!(returned instanceof Promise)) return returned;
@@ -69,7 +74,6 @@ export function watchLaterHandlers(warn: Warn, key: string): LaterHandlers {
     onSuccess() {
       isSuccess = true;
       report();
-      return failure !== undefined;
     },
     async settle(limit, isBlind, onWait) {
       if (failure !== undefined || (running.size === 0 && !isBlind)) return;

@@ -22,8 +22,11 @@ import { createProtocol } from './protocol.ts';
 const NO_RESPONSE =
   'Oncehook db.nodeRoute: The handler returned without ending its response, so the transaction stayed open until the deadline and was rolled back. Send a response on every path, also for event types that the handler ignores.';
 
+const HIDDEN_ERROR =
+  'Oncehook db.nodeRoute: A handler failed, but the response was a 2xx. The event was rolled back, and its retry repeats what the route did outside the transaction. If that error is no failure, catch it in the handler, or add handler-error to the ignoreWarnings of postgres().';
+
 const UNOBSERVED_HANDLER =
-  'A handler was reached through next(). Its errors do not roll the event back, so error middleware that responds with a 2xx commits part of it. In Express, wrap that handler or its router. In NestJS, install nestInterceptor.';
+  'A handler was reached through next(). Its errors may not roll the event back, so error middleware that responds with a 2xx can commit part of it. In Express, wrap that handler or its router. In NestJS, install nestInterceptor.';
 
 /** Wraps a `(req, res, next?)` handler. It receives the framework's own `this`, request and response. */
 export function createNodeRoute<This, Args extends unknown[]>(
@@ -48,7 +51,7 @@ export function createNodeRoute<This, Args extends unknown[]>(
       isBodyConsumed: body.isConsumed,
       async run(warn, key) {
         body.handOver();
-        run = startHandler(invocation, handler, warn, key);
+        run = startHandler(deps, invocation, handler, warn, key);
         return run.response;
       },
       settle: async (limit) => run?.settle(limit, typeof args[2] === 'function' && !(returned instanceof Promise)),
@@ -78,7 +81,13 @@ interface HandlerRun extends Pick<HeldResponse, 'release'> {
   settle(limit: DurationMs, isCallbackStyle: boolean): Promise<void>;
 }
 
-function startHandler({ req, res, callWrapped }: Invocation, handler: object, warn: Warn, key: string): HandlerRun {
+function startHandler(
+  { connection, log }: RouteDeps,
+  { req, res, callWrapped }: Invocation,
+  handler: object,
+  warn: Warn,
+  key: string,
+): HandlerRun {
   const held = holdResponse(res);
   const later = watchLaterHandlers(warn, key);
   const result = deferred<Response>();
@@ -107,7 +116,12 @@ function startHandler({ req, res, callWrapped }: Invocation, handler: object, wa
         pendingCount -= 1;
         if (pendingCount > 0 || isDecided) return;
         const response = held.take();
-        if (response.ok && !later.onSuccess() && isUnobserved) warn('unobserved-handler', UNOBSERVED_HANDLER);
+        if (response.ok && later.failure !== undefined && !connection.ignoreWarnings.includes('handler-error')) {
+          log.error(HIDDEN_ERROR);
+          return fail(later.failure.error);
+        }
+        if (response.ok) later.onSuccess();
+        if (response.ok && later.failure === undefined && isUnobserved) warn('unobserved-handler', UNOBSERVED_HANDLER);
         statementsWhenDecided = statements?.progress().settled;
         result.resolve(response);
         isDecided = true;

@@ -3,7 +3,7 @@
  * header, so details go to the application's log.
  */
 import { describeFailure } from '../../../core/failure.ts';
-import { DATABASE_UNAVAILABLE } from '../../../core/handler/sql-handler.ts';
+import { DATABASE_UNAVAILABLE, RETRY_WROTE_NOTHING } from '../../../core/handler/sql-handler.ts';
 import { encodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../../forward/protocol/route-mark.ts';
 import { isNamed } from '../transaction/errors.ts';
 import { DATABASE_BUSY } from '../transaction/retry.ts';
@@ -56,6 +56,7 @@ const REASONS: readonly (readonly [string, string, RegExp?])[] = [
   ['no-pool', DATABASE_UNAVAILABLE, /fromKysely\(db, pool\)/],
   ['isolation', 'IsolationMismatch'],
   ['transaction-control', 'TransactionControl'],
+  ['retry-wrote-nothing', RETRY_WROTE_NOTHING.name],
 ];
 
 /** Reports a failed transaction. Rethrowing would let the framework's error handler acknowledge the event with a 2xx. */

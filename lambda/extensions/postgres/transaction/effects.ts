@@ -3,6 +3,8 @@
  * behaviour.
  */
 
+import { Permanent } from '../../../core/handler/handler-errors.ts';
+import { RETRY_WROTE_NOTHING } from '../../../core/handler/sql-handler.ts';
 import { memberAt } from '../../../core/unknown-value.ts';
 import type { ClientSet } from './adapted-clients.ts';
 import { type AdvisoryLocks, createAdvisoryLocks } from './advisory-locks.ts';
@@ -54,8 +56,8 @@ export interface Effects {
   judge(followsRollback: boolean): Error | undefined;
 }
 
-const WROTE_NOTHING_WARNING =
-  "An earlier attempt's writes were rolled back, and this one wrote nothing. If a duplicate check outside PostgreSQL skipped the event, set its marker in afterCommit().";
+const wroteNothing = (): Error =>
+  Object.assign(new Permanent(RETRY_WROTE_NOTHING.message), RETRY_WROTE_NOTHING, { stack: '' });
 
 /** Creates the record for a transaction that has begun. */
 export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Effects {
@@ -126,9 +128,8 @@ export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Eff
         warn('caught-error', `The code caught ${caught.warn} and continued, so that query's write may be missing.`);
       }
       // Writes are counted here, because the server cannot be asked after a lost connection. An unanswered request does
-      // not count as a rollback, or every event that a route ignores would have this warning after an outage.
-      if (followsRollback && writes === 0) warn('retry-wrote-nothing', WROTE_NOTHING_WARNING);
-      return undefined;
+      // not count as a rollback, or every event that a route ignores would be parked after an outage.
+      return followsRollback && writes === 0 ? wroteNothing() : undefined;
     },
   };
 }

@@ -53,7 +53,8 @@ export async function runTransaction<T>(
     if (!logged.has(message) && !connection.ignoreWarnings.includes(warning)) observer?.warn(warning, message);
     logged.add(message);
   };
-  const followsRollback = observer?.followsRollback ?? false;
+  const followsRollback =
+    observer?.followsRollback === true && !connection.ignoreWarnings.includes('retry-wrote-nothing');
   const opened = connection.open();
   const requireLease = (): void => {
     if (scope.phase === 'ended' || clock.now() >= deadline) throw handlerTimeout();

@@ -23,8 +23,10 @@ import { catchError, of, take } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 import { epochMs } from '../../../../lambda/core/time.ts';
 import { MAX_FORWARDED_BYTES } from '../../../../lambda/extensions/postgres/route/body-limit.ts';
+import { createNodeRoute } from '../../../../lambda/extensions/postgres/route/node-route.ts';
+import type { SqlWarning } from '../../../../lambda/extensions/postgres/transaction/warnings.ts';
 import { afterCommit, nestInterceptor } from '../../../../lambda/postgres.ts';
-import { BODY, summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
+import { BODY, SECRET, summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
 import { useServers } from '../../../support/postgres/conformance.ts';
 import { createGate, runSql } from '../../../support/postgres/fixture.ts';
 import { aNodeApplication, deliver, headersFor, post } from './application.ts';
@@ -105,11 +107,12 @@ describe('Express', () => {
     expect([await deliver(url), await ids()]).toEqual(['409 rolled-back', []]);
   });
 
-  describe.each<[string, (wrap: Wrap, work: Work) => RequestHandler[], string | null]>([
+  describe.each<[string, (wrap: Wrap, work: Work) => RequestHandler[], string | null, 'rolls back' | 'commits']>([
     [
       'is reached through next()',
       (wrap, work) => [wrap(passOn), (_req, res) => work().then(() => res.end())],
       'unobserved-handler',
+      'rolls back',
     ],
     [
       'is in a wrapped router with its own error middleware',
@@ -119,21 +122,26 @@ describe('Express', () => {
         return [wrap(router.use(acknowledge))];
       },
       null,
+      'rolls back',
     ],
     [
       'follows one that has already responded',
       (wrap, work) => [wrap(((_req, res, next) => res.end() && next()) satisfies RequestHandler), () => work()],
       'outside-query',
+      'commits',
     ],
     [
       'responds first, inside a helper that returns no promise',
       (wrap, work) => [wrap(((_req, res, next) => void (res.end() && work().catch(next))) satisfies RequestHandler)],
       'outside-query',
+      'commits',
     ],
-  ])('a handler that %s', (_what, handlersOf, healthyWarning) => {
+  ])('a handler that %s', (_what, handlersOf, healthyWarning, onFailure) => {
     /** The handler writes, calls an API that responds only after a round trip to the database, and writes again. */
-    async function warningsAfter(callApi: () => unknown) {
-      const { wrap, create, logs } = await aNodeApplication(servers());
+    async function warningsAfter(callApi: () => unknown, ignoreWarnings: readonly SqlWarning[] = []) {
+      const { deps, create, logs, ids } = await aNodeApplication(servers());
+      const connection = { ...deps.connection, ignoreWarnings };
+      const wrap: Wrap = (handler) => createNodeRoute({ ...deps, connection }, handler, { secret: SECRET });
       const work = async (): Promise<void> => {
         await create('credit');
         await runSql(servers(), 'select');
@@ -142,18 +150,36 @@ describe('Express', () => {
       };
       const url = await serveExpress((app) => app.post('/webhook', ...handlersOf(wrap, work)));
       const response = await post(url);
-      return { summary: summaryOf(response), warnings: warningsOf(response), logs };
+      return { summary: summaryOf(response), warnings: warningsOf(response), logs, ids: await ids() };
     }
 
-    it("gets the warning handler-error if it fails, and the log has the event's key", async () => {
-      expect(await warningsAfter(() => Promise.reject(new Error('declined')))).toEqual({
+    const decline = () => Promise.reject(new Error('declined'));
+    const FAILED = {
+      'rolls back': {
+        summary: '500 rolled-back',
+        warnings: null,
+        logs: [expect.stringMatching(/rolled back.*handler-error/), expect.stringContaining('declined')],
+        ids: [],
+      },
+      commits: {
         summary: '200 applied',
         warnings: 'handler-error',
         logs: [expect.stringMatching(/handler-error.*shop#evt_1.*declined/)],
-      });
+        ids: ['credit'],
+      },
+    };
+
+    it(`${onFailure} its first write if it fails, and the log has the error`, async () => {
+      expect(await warningsAfter(decline)).toEqual(FAILED[onFailure]);
     });
 
-    it('does not get that warning if it succeeds', async () => {
+    it('commits its first write if it fails and handler-error is ignored', async () => {
+      const expected = { summary: '200 applied', warnings: null, logs: [], ids: ['credit'] };
+
+      expect(await warningsAfter(decline, ['handler-error'])).toEqual(expected);
+    });
+
+    it('commits if it succeeds', async () => {
       expect(await warningsAfter(() => {})).toMatchObject({ summary: '200 applied', warnings: healthyWarning });
     });
   });
@@ -320,11 +346,11 @@ describe('NestJS', () => {
   });
 
   it.each([
-    ['fails', () => Promise.reject(new Error('declined')), 'handler-error'],
-    ['succeeds', () => 'ok', null],
+    ['fails', () => Promise.reject(new Error('declined')), '500 rolled-back'],
+    ['succeeds', () => 'ok', '201 applied'],
   ])(
     'reports whether a controller %s behind an interceptor that catches its errors',
-    async (_what, finish, warning) => {
+    async (_what, finish, summary) => {
       const { wrap } = await aNodeApplication(servers());
       @Controller()
       @UseInterceptors({ intercept: (_context, next) => next.handle().pipe(catchError(() => of({ ok: false }))) })
@@ -337,7 +363,7 @@ describe('NestJS', () => {
 
       const response = await post(await serveNest(wrap, WebhookController));
 
-      expect([summaryOf(response), warningsOf(response)]).toEqual(['201 applied', warning]);
+      expect([summaryOf(response), warningsOf(response)]).toEqual([summary, null]);
     },
   );
 

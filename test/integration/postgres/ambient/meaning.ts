@@ -234,7 +234,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       }
     });
 
-    it('warns when a retry writes nothing after its writes were rolled back', async () => {
+    it('refuses a retry that writes nothing after its writes were rolled back', async () => {
       const app = await anApplication(servers(), library);
       const read = () => raw(app.client, 'select 1 from accounts for update');
 
@@ -244,8 +244,8 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       expect(app.header('oncehook-rollback')).toBe('writes');
       await app.deliver(() => create(app.client, 'a'), { followsRollback: true });
       expect([app.warnings(), app.header('oncehook-rollback')]).toEqual([[], null]);
-      await app.deliver(read, { key: 'shop#2', followsRollback: true });
-      expect(app.warnings()).toEqual(['retry-wrote-nothing']);
+      const skipped = await app.deliver(read, { key: 'shop#2', followsRollback: true });
+      expect([skipped, await app.records()]).toEqual(['500 misconfigured retry-wrote-nothing', ['shop#evt_1']]);
     });
 
     it('undoes only the failed queries in a long series, and keeps few savepoints open', async () => {
