@@ -93,6 +93,16 @@ describe.each(dynamoStages)('on %s', (_name, createStage) => {
     expect(await a.items()).toEqual(await a.items('after'));
   });
 
+  it('logs each account with its copies and the amount added', async () => {
+    const a = await aDamagedAccount();
+
+    await a.correct();
+
+    const copyId = { S: expect.stringMatching(/^\["before",.+,"after",.+,"credits"\]$/) };
+    const id = { S: '208aadc688aca867ac84db1088e24c114d83b7d184be012253ddcc11a87604fc' };
+    expect(await a.items('undo-log')).toEqual([{ id, copyId, added: { N: '500' } }]);
+  });
+
   it('refuses the log of other copies, and that of undoDamage', async () => {
     const [first, second] = [await aDamagedAccount(), await aDamagedAccount()];
     await first.correct();
