@@ -1,6 +1,7 @@
 import { readMessage } from '../../lambda/consume/read-message.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { sharedIdOf } from '../../lambda/core/inbox/shared-id.ts';
 import type { MessageName } from '../../lambda/core/outbox/outbox-row.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
@@ -96,7 +97,9 @@ const unreadable = (message: QueueMessage, problem: string): DeadLetter => ({
 export function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
   if (deadLetter.kind === 'event') {
     const { source, earlierIds = [] } = deadLetter.envelope;
-    return [deadLetter.identity, ...earlierIds.map(({ eventId }) => inboxKey(source, eventId))];
+    // The row under a shared ID is the first event's.
+    const ownIds = earlierIds.filter(({ eventId }) => eventId !== sharedIdOf(deadLetter.envelope));
+    return [deadLetter.identity, ...ownIds.map(({ eventId }) => inboxKey(source, eventId))];
   }
   return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
 }

@@ -22,7 +22,7 @@ export const tenantSnapshotsKey = (receiver: string): string => `${snapshotsKey(
 
 /** Encodes a source. Handshakes, and URLs with a password or a query, are omitted because they may contain credentials. */
 export function encodeSource(source: Source): string {
-  const { placeholder: _placeholder, ...provider } = source.provider;
+  const { placeholder: _placeholder, fingerprint: _fingerprint, ...provider } = source.provider;
   const snapshot = {
     ...source,
     v: VERSION,

@@ -5,4 +5,5 @@ import type { Source } from './source.ts';
  * fields such as `pending_webhooks` change between deliveries.
  */
 export const hasUniqueIds = ({ provider, id }: Pick<Source, 'provider' | 'id'>): boolean =>
-  id === undefined && provider.name === 'stripe' && JSON.stringify(provider.id) === '[{"json":["id"]}]';
+  id === undefined &&
+  (provider.uniqueIds ?? (provider.name === 'stripe' && JSON.stringify(provider.id) === '[{"json":["id"]}]'));

@@ -61,6 +61,37 @@ export interface InboundEvent {
    * `eventId`. Never empty.
    */
   readonly earlierIds?: readonly EarlierId[] | undefined;
+  /** Absent if the event is not compared with others that have its ID. */
+  readonly fingerprint?: Fingerprint | undefined;
+}
+
+/** What separates an event from another with the same ID; see `inbox/shared-id.ts`. */
+export interface Fingerprint {
+  /** 16 hex digits. */
+  readonly digest: string;
+  /** Names what the digest covers. Absent if the event has none of the preset's fields, so that it covers only the type. */
+  readonly field?: string | undefined;
+  /** Whether another value in that field proves another event. */
+  readonly isProof?: boolean | undefined;
+  /** Whether the event only announces another; see `work/check-placeholder.ts`. */
+  readonly isPlaceholder?: boolean | undefined;
+  /** The type of the preset's placeholders, if it has any. */
+  readonly placeholderType?: string | undefined;
+}
+
+/** Says that another event holds an event's ID. */
+export interface IdTaken {
+  /** Whether the two are certainly different events. */
+  readonly isProven: boolean;
+  readonly holder: Holder;
+}
+
+/** What an inbox row shows about the event that holds it. */
+export interface Holder extends Pick<InboundEvent, 'types' | 'receivedAt'> {
+  /** The digest of its fingerprint, if the row has one. */
+  readonly fingerprint?: string | undefined;
+  /** Absent while it has attempts left. */
+  readonly state?: 'finished' | 'parked' | 'discarded' | undefined;
 }
 
 /** An ID under which the event may have been stored before its ID rule changed. */

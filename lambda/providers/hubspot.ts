@@ -21,6 +21,7 @@ export interface HubspotOptions {
  *   of an association, or else `objectId`, are added if present. Without one of the first four, as in a workflow, the
  *   ID is `callbackId`, or else the hash of the body or batch entry. So include a property that changes in a workflow's
  *   body.
+ * - An event with a known ID is parked if its `isPrimaryAssociation` differs.
  * - Type: `subscriptionType`. An event without one gets the fixed type `'workflow'`. Order by `occurredAt`.
  * - Timeout 5 s, 10 retries over 24 hours. Workflows retry for 3 days and need a dedup window at least that long.
  *
@@ -41,6 +42,7 @@ export function hubspot(options: HubspotOptions = {}): ProviderPreset & KnownTyp
       { json: ['callbackId'] },
     ],
     earlierIdRules: hubspotIdRules(),
+    fingerprint: { fields: [[['isPrimaryAssociation']]], isProof: false },
     type: [[{ json: ['subscriptionType'] }]],
     defaultType: 'workflow',
     eventTime: { from: { json: ['occurredAt'] }, unit: 'ms' },

@@ -10,7 +10,7 @@ import type { LemonSqueezyEventType } from './event-types.ts';
  * - Event ID: event name, object ID and `updated_at`, or the body hash if one is missing. Subscriptions can change
  *   twice within a second (lmsqueezy/lemonsqueezy.js#116), so theirs also includes status, variant and quantity, but
  *   only if all three are present. While `first_subscription_item` is null, as in a trial, a second event with the same
- *   name and `updated_at` is therefore a duplicate.
+ *   name and `updated_at` therefore has the same ID. It is parked if its `status` differs.
  * - Type: the signed field `meta.event_name`.
  * - Retries after 5, 25 and 125 s (unconfirmed). The preset allows a day for manual resends.
  *
@@ -32,6 +32,7 @@ export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTyp
       CHANGE,
     ],
     earlierIdRules: lemonSqueezyIdRules(),
+    fingerprint: { fields: [[['data', 'attributes', 'status']]], isProof: false },
     type: [[{ json: ['meta', 'event_name'] }]],
     eventTime: { from: { json: ['data', 'attributes', 'updated_at'] }, unit: 'iso8601' },
     headers: ['x-event-name'],

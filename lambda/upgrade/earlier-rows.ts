@@ -104,6 +104,7 @@ export const underEarlierId = (event: InboundEvent, { key, eventId, idRule }: In
   eventId,
   idRule,
   earlierIds: undefined,
+  fingerprint: undefined,
 });
 
 /**

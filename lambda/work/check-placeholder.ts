@@ -1,5 +1,5 @@
 /**
- * A placeholder and its content share an event ID, so only one of them can be applied. The placeholder therefore waits in
+ * A placeholder and its content share an event ID, and the content makes the placeholder needless. So the placeholder waits in
  * the queue, without an inbox row or a history record, and is then dropped if the content has claimed the row. The worker
  * starts the wait, so that the content also comes first after a pause or a backlog.
  */

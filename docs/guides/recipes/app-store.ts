@@ -29,6 +29,7 @@ export const appStore = definePreset({
     },
   }),
   id: [{ json: ['notificationUUID'] }],
+  uniqueIds: true,
   type: [[{ json: ['notificationType'] }]],
   eventTime: { from: { json: ['signedDate'] }, unit: 'ms' },
   tags: [['transaction', 'appAccountToken'], ['transaction', 'originalTransactionId']],

@@ -30,6 +30,7 @@ export const googlePlay = definePreset({
     },
   }),
   id: [{ json: ['messageId'] }],
+  uniqueIds: true,
   type: [[{ json: ['type'] }]], // Such as subscriptionNotification.
   eventTime: { from: { json: ['eventTimeMillis'] }, unit: 'ms' },
   only: { json: ['isOurs'], is: true, ignore: true, otherwise: 'the notification is for another package' },

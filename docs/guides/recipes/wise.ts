@@ -38,6 +38,7 @@ export const wise = definePreset({
       { json: ['data', 'occurred_at'] },
     ],
   ],
+  uniqueIds: true,
   type: [[{ json: ['event_type'] }]],
   deadlineSeconds: 5,
   retryHorizonHours: 14 * 24,

@@ -1,6 +1,7 @@
 /** Stores an event's body: in its record's item if it is small, and separately if it is large or shared by a batch. */
 import { constants, gzipSync } from 'node:zlib';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import { withoutDigest } from '../../core/inbox/shared-id.ts';
 import { objectPrefixOf } from '../../core/inbox/tenant-keys.ts';
 import type { BodyStore, Clock } from '../../core/ports.ts';
 import { type Envelope, isStored, unpackBody } from '../../core/queue/envelope.ts';
@@ -48,8 +49,9 @@ export function referenceTo(
   { source, eventId, itemIndex, receivedAt }: Envelope,
   hash: string,
 ): { readonly bodyHash: string; readonly bodyId: string } {
-  // A single event never shares its body with an identical one, so that each can be erased separately.
-  const name = itemIndex === undefined ? sha256Hex(`${hash}${eventId}`) : hash;
+  // A single event never shares its body with an identical one, so that each can be erased separately. It keeps its
+  // body when it moves to a second ID, because a copy without a record could not be erased.
+  const name = itemIndex === undefined ? sha256Hex(`${hash}${withoutDigest(eventId)}`) : hash;
   return { bodyHash: shorten(hash), bodyId: `${objectPrefixOf(source)}/${receivedAt}-${name}` };
 }
 

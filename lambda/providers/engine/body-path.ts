@@ -18,3 +18,20 @@ export function setAt(target: Record<string, unknown>, path: readonly string[], 
 /** Expands space-separated, dotted paths below `root`, which is empty for the body itself. */
 export const pathsUnder = (root: string, ...lines: readonly string[]): readonly (readonly string[])[] =>
   lines.flatMap((line) => line.split(' ')).map((path) => (root === '' ? path : `${root}.${path}`).split('.'));
+
+/** Copies a value without the field at a path, or returns the value itself if it has none. `*` is every member. */
+export function withoutPath<Value>(value: Value, [name, ...rest]: readonly string[]): Value {
+  if (typeof value !== 'object' || value === null || name === undefined) return value;
+  let copy: (Value & object) | undefined;
+  for (const key of name === '*' ? Object.keys(value) : [name]) {
+    if (!Object.hasOwn(value, key)) continue;
+    const inner: unknown = Reflect.get(value, key);
+    const kept = rest.length === 0 ? undefined : withoutPath(inner, rest);
+    if (kept === inner) continue;
+    copy ??= Array.isArray(value) ? Object.assign([], value) : { ...value };
+    // An array's other elements keep their positions.
+    if (kept === undefined && !Array.isArray(copy)) Reflect.deleteProperty(copy, key);
+    else Reflect.set(copy, key, kept ?? null);
+  }
+  return copy ?? value;
+}

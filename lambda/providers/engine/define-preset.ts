@@ -36,7 +36,7 @@ export function definePreset<AScheme extends Scheme | CodeScheme>(
   particulars: Particulars<AScheme>,
 ): ProviderPreset<AScheme> {
   const additions = { requiresId: particulars.requiresId ?? true, [CONVERT_HEADERS]: withLowerCaseHeaders };
-  return buildPreset({ ...particulars, ...additions });
+  return buildPreset({ fingerprint: 'body', ...particulars, ...additions });
 }
 
 /** Completes and freezes a preset. Built-in presets call it directly, so their header names must be lower case. */
@@ -51,6 +51,8 @@ export function buildPreset<AScheme extends Scheme | CodeScheme>({
   const preset: ProviderPreset<AScheme> = {
     body: 'json',
     successStatus: 200,
+    // A built-in preset that is spread into `definePreset` must not get that function's default.
+    fingerprint: undefined,
     ...particulars,
     headers: [...new Set(['content-type', 'user-agent', ...headers, ...Object.keys(particulars.retryHeaders ?? {})])],
     deadline: deadlineSeconds === undefined ? undefined : seconds(deadlineSeconds),

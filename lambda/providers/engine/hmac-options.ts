@@ -48,6 +48,13 @@ export interface HmacOptions extends GenericOptions {
     | 'entry-hash'
     | 'batch-position'
     | readonly (LocationText | readonly LocationText[] | 'body-hash' | 'delivery' | 'entry-hash' | 'batch-position')[];
+  /**
+   * Set it if the provider never gives two events one ID, but its retries change the body. Otherwise a delivery with a known
+   * ID is parked as `ambiguous-id` if its type or body differs.
+   *
+   * @default false
+   */
+  readonly uniqueIds?: boolean;
   /** Where the event's own time is. Without it, an event's age counts from its first delivery. */
   readonly eventTime?: { readonly from: LocationText; readonly unit: 's' | 'ms' | 'iso8601' };
   /** The array of events in a batch; `$` is the body itself. Other paths are then relative to each entry. */

@@ -304,7 +304,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const [row] = await stage.items('inbox');
-      await stage.put('inbox', { ...row, v: 2 });
+      await stage.put('inbox', { ...row, v: 3 });
 
       await expect(store.putClaim(wanted('token-2'))).rejects.toMatchObject({ code: 'ROW_UNREADABLE' });
       await expect(store.read('bazaar#evt_1')).rejects.toMatchObject({ code: 'ROW_UNREADABLE' });

@@ -22,7 +22,7 @@ export async function anOutage(options: { readonly isOff?: boolean } = {}) {
     work.write({ Update: { TableName: TABLES.accounts, Key: { accountId: id }, ...add } });
   };
   const app = {
-    provider: hmac(SHOP),
+    provider: hmac({ ...SHOP, uniqueIds: true }),
     on: { paid: handle, timed: { handle, retryFor: hours(1) }, locked: { handle, serialize: () => 'one' } },
   };
   const sources = defineSources({

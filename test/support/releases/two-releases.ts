@@ -4,6 +4,8 @@ import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts';
 import { run } from '../../../cli/run.ts';
 import { requireSignable } from '../../../cli/send/signable-source.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import type { Telemetry } from '../../../lambda/core/ports.ts';
 import type { Targets } from '../../../lambda/core/publication.ts';
 import { plus, toEpochSeconds } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
@@ -15,7 +17,6 @@ import { CONFIG, TABLES } from '../config.ts';
 import { aMailer } from '../history/a-mailer.ts';
 import { HISTORY_QUEUE } from '../history/test-system.ts';
 import { HISTORY_CONFIG } from '../history-table.ts';
-import { createMemoryBodies } from '../memory-bodies.ts';
 import { EVENTS, MAX_ATTEMPTS } from '../receiver.ts';
 import { loadBundle } from './bundles.ts';
 
@@ -42,6 +43,16 @@ export interface Application {
   readonly dedupWindowDays?: number;
   /** The name that the functions store with an applied event. */
   readonly release?: string;
+  /** The signing secret of every source. */
+  readonly secret?: string;
+  readonly telemetry?: Partial<Telemetry>;
+}
+
+/** What a delivery has besides its payload. */
+export interface Sending {
+  /** The value of the scheme's signed ID header. */
+  readonly id?: string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 type Mailer = Awaited<ReturnType<typeof aMailer>>;
@@ -50,20 +61,19 @@ const SECRET = 'whsec_test-secret-1';
 
 /** Creates one release's receiver, worker, consumer and CLI on the tables and queues of `stack`. */
 export function releaseOn(stack: Mailer, runtime: Runtime, application: Application = {}) {
-  const { clock, queues, stage } = stack;
-  const { consumer, targets, release, dedupWindowDays = CONFIG.dedupWindowDays } = application;
+  const { clock, queues, stage, objects } = stack;
+  const { consumer, targets, release, secret = SECRET, dedupWindowDays = CONFIG.dedupWindowDays } = application;
   const sources = application.sources?.(runtime) ?? new Map<string, api.Source>();
-  const secrets = Object.fromEntries([...sources.keys()].map((name) => [name, [SECRET]]));
-  const { objects } = createMemoryBodies();
+  const secrets = Object.fromEntries([...sources.keys()].map((name) => [name, [secret]]));
   // Numbered tokens would repeat those that another release has stored.
   const chance = { token: () => crypto.randomUUID(), random: () => 0.5 };
-  const config = { ...CONFIG, maxAttempts: MAX_ATTEMPTS, dedupWindowDays, release };
+  const config = { ...CONFIG, maxAttempts: MAX_ATTEMPTS, maxBodyBytes: 100_000, dedupWindowDays, release };
   const parts = {
     sources,
     targets,
     clock,
     chance,
-    telemetry: { eventEnded() {}, deliveryRejected() {}, attemptMeasured() {}, warn() {} },
+    telemetry: { eventEnded() {}, deliveryRejected() {}, attemptMeasured() {}, warn() {}, ...application.telemetry },
     dynamodb: stage.client,
     sqs: queues.client,
     // The SDK types `send` for every command, and the functions send only this one.
@@ -76,13 +86,20 @@ export function releaseOn(stack: Mailer, runtime: Runtime, application: Applicat
   const worker = runtime.createWorkFunction(config, parts);
   const invocation = () => ({ endsAt: plus(clock.now(), 30_000), signal: new AbortController().signal });
 
+  /** Gives the worker a message that has been received. */
+  async function workOn(
+    message: NonNullable<ReturnType<typeof queues.receive>>,
+    queue: string = EVENTS,
+  ): Promise<void> {
+    const { batchItemFailures } = await worker({ Records: [message] }, invocation());
+    if (batchItemFailures.length === 0) queues.delete(queue, message.messageId);
+  }
+
   /** Gives the worker every visible event and history write. */
   async function work(): Promise<void> {
     for (const queue of [EVENTS, HISTORY_QUEUE]) {
-      for (let message = queues.receive(queue, 720_000); message; message = queues.receive(queue, 720_000)) {
-        const { batchItemFailures } = await worker({ Records: [message] }, invocation());
-        if (batchItemFailures.length === 0) queues.delete(queue, message.messageId);
-      }
+      for (let message = queues.receive(queue, 720_000); message; message = queues.receive(queue, 720_000))
+        await workOn(message, queue);
     }
   }
 
@@ -98,15 +115,17 @@ export function releaseOn(stack: Mailer, runtime: Runtime, application: Applicat
 
   return {
     work,
+    workOn,
     consume,
     /** Signs a payload as the source's provider would, and returns the status of the receiver's response. */
-    async deliver(name: string, payload: object): Promise<number> {
-      const source = application.sources?.(CURRENT).get(name);
+    async deliver(name: string, payload: object | string, { id = 'msg_1', headers }: Sending = {}): Promise<number> {
+      const source = application.sources?.(CURRENT).get(withoutTenant(name));
       if (source === undefined) throw new Error(`The application has no source ${name}.`);
-      const body = Buffer.from(JSON.stringify(payload));
-      const delivery = { id: 'msg_1', timestamp: toEpochSeconds(clock.now()), body, url: undefined };
-      const { headers } = requireSignable(source).signer.sign(SECRET, delivery);
-      return (await receive(toApiEvent(name, { body: body.toString(), headers }), invocation())).statusCode;
+      const { signer, publicUrl: url } = requireSignable(source);
+      const body = Buffer.from(typeof payload === 'string' ? payload : JSON.stringify(payload));
+      const signed = signer.sign(secret, { id, timestamp: toEpochSeconds(clock.now()), body, url });
+      const request = toApiEvent(name, { body: signed.body, headers: { ...headers, ...signed.headers } });
+      return (await receive(request, invocation())).statusCode;
     },
     /** Runs the worker and the consumer on each message when it is due, until `ms` have passed. */
     async pass(ms: number): Promise<void> {

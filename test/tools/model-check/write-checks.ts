@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Item } from '../../../packages/local/services/dynamodb/embedded/attribute-value.ts';
 
 /** Clock skew may cause a lease to be taken over this much too early. */
@@ -20,6 +21,10 @@ export function lockViolations(
     : [`epoch: ${writer} took the lock with an old epoch`];
 }
 
+/** Whether the write only marks the row as shared by two events, which needs no claim. */
+const isMark = (old: Item, now: Item): boolean =>
+  now['v']?.N === '2' && isDeepStrictEqual({ ...old, v: 0, expiresAt: 0 }, { ...now, v: 0, expiresAt: 0 });
+
 /** Checks a write to an inbox row: only the claim's holder may change it, and only while it is claimed. */
 export function claimViolations(
   nowMs: number,
@@ -38,6 +43,8 @@ export function claimViolations(
   const id = old['id']?.S ?? '';
   const [before = '', after = ''] = [old['claimToken']?.S, now['claimToken']?.S];
   if (id.startsWith('also:')) return [];
+  if (isMark(old, now))
+    return old['expiresAt'] === undefined && now['expiresAt'] !== undefined ? [`I2: ${writer} let ${id} expire`] : [];
   const wasClaimed = old['status']?.S === 'claimed';
   if (before !== after) {
     const isHeld = wasClaimed && Number(old['leaseUntilMs']?.N) > nowMs + CLOCK_DIFFERENCE_MS;

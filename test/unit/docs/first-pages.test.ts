@@ -3,11 +3,10 @@ import { expect, it } from 'vitest';
 import { RETRY_AFTER_SECONDS } from '../../../lambda/consume/consume.ts';
 import { retryWait } from '../../../lambda/core/backoff.ts';
 import { days, seconds } from '../../../lambda/core/time.ts';
-import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
+import { defineSources, type Handler, stripe } from '../../../lambda/oncehook.ts';
 import { SETTINGS } from '../../../lib/config/known-settings.ts';
 import { TABLES } from '../../support/config.ts';
 import { blocksOf, rowsOf } from '../../support/docs/pages.ts';
-import { SHOP } from '../../support/flows/a-receiver.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -35,11 +34,11 @@ it('the inbox row in "How it works" has the attributes of a real one, after the 
     work.alsoOnce('invoice-paid:in_1', { amount: 4900 });
     work.emit('receipt.requested', {});
   };
-  const sources = defineSources({ stripe: { provider: hmac(SHOP), on: { 'invoice.paid': paid } } });
+  const sources = defineSources({ stripe: { provider: stripe(), on: { 'invoice.paid': paid } } });
   const h = await createTestSystem({ sources });
   h.setRelease('3f9a1c');
 
-  await h.deliver('evt_1', 'invoice.paid', {}, 'stripe');
+  await h.deliver('evt_1', 'invoice.paid', { created: Math.floor(h.clock.now() / 1000) }, 'stripe');
   await noteRow();
 
   expect([shownRow('-'), shownRow('+')].map(shapeOf)).toEqual(rows.map(shapeOf));

@@ -27,9 +27,7 @@ const EXCEPTIONS = {
     'lambda/extensions/forward/explain-failure.ts',
   ],
   'explains to an operator why an event was skipped': [
-    'cli/dlq/command.ts',
     'cli/dlq/explain-discard.ts',
-    'cli/dlq/redrive-outcome.ts',
     'cli/sequence/reset.ts',
   ],
   "handles an event's earlier IDs, which are part of today's formats": [

@@ -112,7 +112,11 @@ it("testReceiver's clock stands still, so equal deliveries of dropbox() are dupl
 
 describe('an ID that is joined from the fields that a retry keeps', () => {
   it("recognizes Documenso's retry with a new createdAt, and applies the document's next event", async () => {
-    const provider = preset({ id: [['$.event', '$.payload.id', '$.payload.updatedAt']], type: '$.event' });
+    const provider = preset({
+      id: [['$.event', '$.payload.id', '$.payload.updatedAt']],
+      uniqueIds: true,
+      type: '$.event',
+    });
     const signed = (createdAt: string, updatedAt: string) => ({
       event: 'DOCUMENT_SIGNED',
       payload: { id: 7, updatedAt },

@@ -34,6 +34,7 @@ describe('hmac()', () => {
   it('defaults to a hex SHA-256 HMAC of the body that ignores white space and case', () => {
     expect(hmac(LEAST)).toEqual({
       name: 'hmac',
+      fingerprint: 'body',
       requiresId: true,
       scheme: {
         kind: 'hmac',

@@ -53,6 +53,8 @@ export interface HistoryRecord {
   readonly tags: readonly string[];
   /** Prefix of the stored body's SHA-256. Absent if no payload is stored. */
   readonly bodyHash?: string | undefined;
+  /** The digest of the event's fingerprint, if it has one; see `shared-record.ts`. */
+  readonly fingerprint?: string | undefined;
   /** Set if the body is large or shared by a batch, and therefore stored separately. */
   readonly bodyId?: string | undefined;
   /** The key of the event's inbox row, if processing continued on a row with an ID from an earlier release. */

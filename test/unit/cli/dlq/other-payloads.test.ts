@@ -30,7 +30,7 @@ describe.each([
   ['without', true],
 ])('%s history', (_case, isOff) => {
   it('two different events under a processed ID are saved before they are deleted', async () => {
-    const h = await createTestSystem({ isOff });
+    const h = await createTestSystem({ isOff, uniqueIds: true });
     for (const amount of [5, 5, 7, 9, 5]) await h.deliver('e1', 'broken', { amount });
     h.deploy('broken');
 
@@ -44,7 +44,7 @@ describe.each([
   });
 
   it('a whole batch that has been split is redriven, and its entries are applied once', async () => {
-    const h = await createTestSystem({ isOff });
+    const h = await createTestSystem({ isOff, uniqueIds: true });
     await h.deliverBatch([{ id: 'e1', kind: 'paid' }]);
     await h.workAll();
     for (const { body } of [...h.queues.messages(DEAD_LETTERS)]) h.queues.put(DEAD_LETTERS, body);
@@ -62,12 +62,12 @@ describe.each([
     [false, 5],
     [false, 7],
   ])('an entry that shares its ID is saved (same type: %s, applied: %i)', async (isSame, amount) => {
-    const h = await createTestSystem({ isOff });
+    const h = await createTestSystem({ isOff, uniqueIds: true });
     const entries = [
       { id: 'e1', type: 'broken', amount: 5 },
       { id: 'e1', type: isSame ? 'broken' : 'failing', amount: 7 },
     ];
-    const provider = hmac({ ...SHOP, batch: '$' });
+    const provider = hmac({ ...SHOP, uniqueIds: true, batch: '$' });
     const deploy = (handle: Handler) => h.deploySources(defineSources({ batch: { provider, on: { '*': handle } } }));
     deploy(() => Promise.reject(new Permanent('no such plan')));
     await h.deliverBatch(entries).then(() => h.workAll());
@@ -90,7 +90,7 @@ it.each<[string, (h: Awaited<ReturnType<typeof createTestSystem>>, n: number) =>
   ['could not be compared, because it is an entry of a batch', (h) => h.deliverBatch([{ id: 'e1', type: 'broken' }])],
   ['could not be compared, because its body is in S3', (h) => h.deliver('e1', 'broken', { text: noise(1_500_000) })],
 ])('the note says that a copy %s', async (reason, deliver) => {
-  const h = await createTestSystem();
+  const h = await createTestSystem({ uniqueIds: true });
   for (const n of [1, 2]) await deliver(h, n).then(() => h.workAll());
   h.deploy('broken');
   await h.run('dlq redrive --all').then(() => h.workAll());
@@ -105,7 +105,7 @@ it.each<[string, (h: Awaited<ReturnType<typeof createTestSystem>>, n: number) =>
 });
 
 it('the note on a different event comes first, so that a long list does not hide it', async () => {
-  const h = await createTestSystem();
+  const h = await createTestSystem({ uniqueIds: true });
   const ids = Array.from({ length: 25 }, (_, n) => `e${n}`);
   for (const id of ids) await h.deliver(id, 'broken', { amount: id === 'e24' ? 7 : 5 });
   h.deploy('broken');

@@ -18,7 +18,7 @@ async function aShop() {
     const add = { UpdateExpression: 'ADD effects :one', ExpressionAttributeValues: { ':one': 1 } };
     work.write({ Update: { TableName: TABLES.accounts, Key: { accountId: 'all' }, ...add } });
   };
-  const provider = hmac({ ...SHOP, eventTime: { from: '$.at', unit: 'ms' } });
+  const provider = hmac({ ...SHOP, uniqueIds: true, eventTime: { from: '$.at', unit: 'ms' } });
   const shopWith = (on: Record<string, Handler>) => defineSources({ shop: { provider, on } });
   const h = await createTestSystem({ sources: shopWith({ paid }) });
   const at = h.clock.now();

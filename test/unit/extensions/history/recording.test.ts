@@ -50,7 +50,7 @@ describe('recording event history', () => {
   );
 
   it('stores the corrected body with which a provider resends a parked event', async () => {
-    const h = await createTestSystem();
+    const h = await createTestSystem({ uniqueIds: true });
     await h.deliver('e1', 'broken', { plan: 'wrong' });
     h.deploy('broken');
     await h.deliver('e1', 'broken', { plan: 'right' });

@@ -1,0 +1,96 @@
+/**
+ * Decides whether the row under an event's ID belongs to that event.
+ *
+ * A provider can give two events one ID. The first to claim the ID keeps it, and the row stores its fingerprint. A delivery
+ * that is another event moves to a second ID, `<ID>|<digest>`, where it is an ordinary event. It is applied there if the
+ * difference is proof, and parked as `ambiguous-id` if it is only doubt. No first ID changes, so an event that is already
+ * stored is still recognized.
+ *
+ * Before a delivery moves, one update marks the row as shared. Races, and what stops them:
+ * - A copy of the delivery takes the row later, and is applied under both IDs. A shared row passes to no other fingerprint,
+ *   and has a version that code without this protocol refuses.
+ * - The row expires, and a copy then finds the ID free. The mark keeps the row for as long as the moved event's own.
+ * - A copy takes the row between the read and the mark. The mark is conditional on the claim token.
+ * - The holder fails between the read and the mark, and its row must then not expire. Only a TTL that exists is extended.
+ *
+ * After a crash between the mark and the move, the delivery is unacknowledged or its message returns, and it moves then.
+ */
+import type { EarlierId, Fingerprint, Holder, IdTaken, InboundEvent } from '../event.ts';
+import { type FailureSummary, summarise } from '../failure.ts';
+import type { EpochMs } from '../time.ts';
+import { entryHashOf } from './inbox-key.ts';
+import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished, storedType } from './inbox-row.ts';
+
+/** The `field` of a fingerprint that covers the event's type and its whole body. */
+export const WHOLE_BODY = 'body';
+
+/** `another` is proven, and `doubt` may still be a changed retry. */
+type HolderVerdict = 'same' | 'doubt' | 'another';
+
+/** Returns `undefined` if the event may use the row. */
+export function checkHolder(event: InboundEvent, row: InboxRow, now: EpochMs): IdTaken | undefined {
+  const verdict = row.markerOf !== undefined || isExpired(row, now) ? 'same' : compare(event, row);
+  return verdict === 'same' ? undefined : { isProven: verdict === 'another', holder: holderOf(row) };
+}
+
+function holderOf(row: InboxRow): Holder {
+  const parked = row.discard?.isCurrent === true ? 'discarded' : 'parked';
+  const state = isFinished(row) ? 'finished' : row.status === 'parked' ? parked : undefined;
+  return { types: [row.type], receivedAt: row.receivedAt, fingerprint: row.fingerprint?.digest, state };
+}
+
+/** The first rule that matches decides. */
+function compare(event: InboundEvent, row: InboxRow): HolderVerdict {
+  const { fingerprint: own } = event;
+  const { fingerprint: held, isShared = false } = row;
+  if (own === undefined || own.digest === held?.digest) return 'same';
+  // An operator clears the row of an event that got the wrong type, so that its resend is applied with the right one.
+  if (row.status === 'cleared' && !isShared && hasSameBytes(event, row)) return 'same';
+  if (own.isPlaceholder === true && !isShared) return 'same';
+  // Without a fingerprint, the unfinished row of a placeholder may have its content's steps.
+  if (held === undefined && row.type === own.placeholderType && !isShared && !isFinished(row)) return 'same';
+  const isSameField = own.field !== undefined && own.field === held?.field;
+  if (isSameField && own.isProof === true && own.isPlaceholder !== true) return 'another';
+  if (!event.types.map(storedType).includes(row.type) || (isShared && held !== undefined)) return 'doubt';
+  // Without the holder's fingerprint, only bytes can be compared, and the retries of built-in presets can change them.
+  const differs = held === undefined ? own.field === WHOLE_BODY && !hasSameBytes(event, row) : isSameField;
+  return differs && (isShared || !awaitsProvider(row)) ? 'doubt' : 'same';
+}
+
+const hasSameBytes = (event: InboundEvent, { entryHash, bodyHash }: InboxRow): boolean =>
+  entryHash === undefined ? bodyHash === event.bodyHash : entryHash === entryHashOf(event);
+
+/**
+ * Whether only a delivery may be left to finish the row. A changed retry must then take it over, to keep its steps and its
+ * SQL record. If that delivery was another event, the first one is parked when it returns.
+ */
+const awaitsProvider = ({ status, nextAttemptAt }: InboxRow): boolean =>
+  status === 'claimed' || status === 'cleared' || (status === 'failed' && nextAttemptAt === undefined);
+
+/** It is never hashed, however long it is, so that it always names the shared ID. */
+export const secondIdOf = (eventId: string, { digest }: Fingerprint): string => `${eventId}|${digest}`;
+
+/** Removes what {@link secondIdOf} has added. A provider's own ID can end in the same way. */
+export const withoutDigest = (eventId: string): string => eventId.replace(/\|[0-9a-f]{16}$/, '');
+
+/** How a doubtful second event lists the shared ID among its earlier IDs, which makes the worker of any release park it. */
+export const asCollision = (eventId: string, idRule: number): EarlierId => ({
+  eventId,
+  idRule,
+  onOtherBody: 'ambiguous',
+  shared: 'collision',
+});
+
+/** The ID that a doubtful second event shares with another event, or `undefined` for any other event. */
+export function sharedIdOf({ eventId, earlierIds }: Pick<InboundEvent, 'eventId' | 'earlierIds'>): string | undefined {
+  const first = earlierIds?.[0];
+  return first?.shared === 'collision' && first.eventId === withoutDigest(eventId) ? first.eventId : undefined;
+}
+
+/** The error of a doubtful second event. Its ID names the first event. */
+export function sharedIdError({ fingerprint }: InboundEvent): FailureSummary {
+  const advice =
+    fingerprint?.field === WHOLE_BODY ? ". If this sender's retries change the body, set uniqueIds: true" : '';
+  const message = `it differs from the event that has its ID without the last part. If it is a retry of that event, discard it. If it is another, run dlq redrive --process-ambiguous once the first is finished or discarded${advice}`;
+  return summarise(Object.assign(new Error(message), { name: AMBIGUOUS_ID, stack: '' }));
+}

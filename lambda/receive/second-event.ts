@@ -1,0 +1,35 @@
+/** Separates two events that have one ID. `core/inbox/shared-id.ts` describes the protocol. */
+import type { Source } from '../authoring/define-sources.ts';
+import type { InboundEvent } from '../core/event.ts';
+import { inboxEventId, inboxKey, isBodyEventId } from '../core/inbox/inbox-key.ts';
+import { asCollision, secondIdOf } from '../core/inbox/shared-id.ts';
+import type { EventOutcome } from '../core/outcome.ts';
+import { idAt } from '../providers/engine/event-id.ts';
+import { fingerprintAt } from '../providers/engine/fingerprint.ts';
+import { ID_RULE } from '../upgrade/event-ids.ts';
+
+/**
+ * Adds the event's fingerprint, unless its ID is a hash or the source's own choice. A queued event's is computed again,
+ * because a message cannot keep it through code that compares no fingerprints.
+ */
+export function withFingerprint({ provider, id }: Source, event: InboundEvent): InboundEvent {
+  const { eventId, headers, body } = event;
+  if (isBodyEventId(eventId)) return event;
+  if (id !== undefined && inboxEventId(idAt(provider, headers, body) ?? '') !== eventId) return event;
+  const fingerprint = fingerprintAt(provider, event);
+  return fingerprint === undefined ? event : { ...event, fingerprint };
+}
+
+/** The event to queue in place of one whose ID another event holds, if that was the outcome. */
+export function secondEvent(event: InboundEvent, outcome: EventOutcome): InboundEvent | undefined {
+  const { source, fingerprint, earlierIds } = event;
+  if (outcome.kind !== 'claim-lost' || outcome.idTaken === undefined || fingerprint === undefined) return undefined;
+  const eventId = secondIdOf(event.eventId, fingerprint);
+  return {
+    ...event,
+    eventId,
+    key: inboxKey(source, eventId),
+    idRule: ID_RULE,
+    earlierIds: outcome.idTaken.isProven ? earlierIds : [asCollision(event.eventId, ID_RULE), ...(earlierIds ?? [])],
+  };
+}
