@@ -4,7 +4,16 @@ import { createSchemeSigner } from '../../cli/send/signer.ts';
 import { createTelemetry } from '../../lambda/adapters/telemetry/telemetry.ts';
 import { DOCTOR_HEADER } from '../../lambda/contract.ts';
 import { plus, seconds, toEpochSeconds } from '../../lambda/core/time.ts';
-import { adyen, defineSources, hmac, postmark, slack, sslcommerz, stripe } from '../../lambda/oncehook.ts';
+import {
+  adyen,
+  defineSources,
+  type Handler,
+  hmac,
+  postmark,
+  slack,
+  sslcommerz,
+  stripe,
+} from '../../lambda/oncehook.ts';
 import { firesAt, resolvedAlarms } from '../support/alarm-over-time.ts';
 import { adyenItem, CODE_SENDERS, sslcommerzForm } from '../support/code-senders.ts';
 import { SHOP } from '../support/flows/a-receiver.ts';

@@ -8,8 +8,11 @@
 
 import { UserError } from '../user-error.ts';
 
-/** Sixteen digits where a value can start. A string can match too, but not a hexadecimal ID or one of digits only. */
-const MAY_HOLD_LARGE_INTEGER = /\d{16}(?<=(?:^|[:,[])\s*-?\d{16})/;
+/**
+ * Sixteen digits where a value can start. A string can match too, but not a hexadecimal ID or one of digits only. The
+ * first digits are written out, because V8 then scans about four times faster.
+ */
+const MAY_HOLD_LARGE_INTEGER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[:,[])\s*-?\d{16})/;
 
 /** Each string and number of valid JSON. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
