@@ -30,8 +30,8 @@ export interface AwsStub {
   takeSent(): readonly Sent[];
   /** Returns the bodies of the SQS messages received since the last call. */
   takeMessages(): readonly string[];
-  /** Sets the time that each later DynamoDB request waits before it is handled. */
-  delayDynamoDb(ms: number): void;
+  /** Sets the time that each later request waits before it is handled. */
+  delay(ms: number): void;
   close(): void;
 }
 
@@ -65,8 +65,9 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
       };
     }
     const [path = ''] = url.split('?');
-    if (method === 'PUT') objects.set(path, body);
-    return objects.get(path) ?? body;
+    if (method !== 'PUT') return objects.get(path) ?? body;
+    objects.set(path, body);
+    return new Uint8Array();
   }
 
   const from = new Date(Date.now() - 86_400_000);
@@ -74,7 +75,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
   const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
   const server = createServer({ cert: certificate, key }, async (request, response) => {
     const body = await buffer(request);
-    if (delayMs > 0 && String(request.headers['x-amz-target']).startsWith('DynamoDB')) await setTimeout(delayMs);
+    if (delayMs > 0) await setTimeout(delayMs);
     try {
       const output = handle(request, body);
       response.end(output instanceof Uint8Array ? output : writeJson(output));
@@ -100,7 +101,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
       messages = [];
       return taken;
     },
-    delayDynamoDb(ms) {
+    delay(ms) {
       delayMs = ms;
     },
     close() {

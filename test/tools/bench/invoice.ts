@@ -13,9 +13,16 @@ export const STRIPE_SECRET = 'whsec_benchmark-secret';
 const noise = (seed: string, length: number): string =>
   createHash('shake256', { outputLength: length }).update(seed).digest('base64').replace(/\W/g, '0').slice(0, length);
 
+export interface InvoiceOptions {
+  /** The number of invoice lines. Each has its own IDs, and adds about 1.5 KB. @default 1 */
+  readonly lines?: number;
+  /** @default 0 */
+  readonly ageSeconds?: number;
+}
+
 /** @param seed Determines the IDs of the event, the invoice and the customer. */
-export function invoiceBody(seed: string): string {
-  const created = Math.floor(Date.now() / 1000);
+export function invoiceBody(seed: string, { lines = 1, ageSeconds = 0 }: InvoiceOptions = {}): string {
+  const created = Math.floor(Date.now() / 1000) - ageSeconds;
   const idOf = (prefix: string): string =>
     `${prefix}_${noise(seed + prefix, /^(cus|prod|si)$/.test(prefix) ? 14 : 24)}`;
   const path = `acct_${noise('account', 16)}/test_${noise(seed, 96)}`;
@@ -34,6 +41,11 @@ export function invoiceBody(seed: string): string {
     hosted_invoice_url: `https://invoice.stripe.com/i/${path}?s=ap`,
     invoice_pdf: `https://pay.stripe.com/invoice/${path}/pdf?s=ap`,
   };
+  const [line] = object.lines.data;
+  for (let n = 1; n < lines && line !== undefined; n++) {
+    const sku = Buffer.from(noise(`${seed}${n}`, 16)).toString('hex');
+    object.lines.data.push({ ...line, id: `il_${noise(sku, 24)}`, amount: n * 37, metadata: { sku } });
+  }
   const event: Stripe.InvoicePaidEvent = {
     id: idOf('evt'),
     object: 'event',
@@ -45,7 +57,11 @@ export function invoiceBody(seed: string): string {
     request: { id: null, idempotency_key: null },
     type: 'invoice.paid',
   };
-  return JSON.stringify(event, null, 2).replace(/([a-z]+)_sample_\w+/g, (_id, prefix) => idOf(prefix));
+  const ids = new Map<string, string>();
+  return JSON.stringify(event, null, 2).replace(/([a-z]+)_sample_\w+/g, (_id, prefix) => {
+    if (!ids.has(prefix)) ids.set(prefix, idOf(prefix));
+    return ids.get(prefix) ?? '';
+  });
 }
 
 /** Returns a signature header for the body. */
@@ -70,7 +86,7 @@ export const STRIPE_HEADERS = {
 };
 
 /** Builds a signed delivery for a new invoice of a new customer. */
-export function invoicePaid(): object {
-  const body = invoiceBody(randomUUID());
+export function invoicePaid(options?: InvoiceOptions): object {
+  const body = invoiceBody(randomUUID(), options);
   return toApiEvent('stripe', { body, headers: { ...STRIPE_HEADERS, ...signatureOf(body) } });
 }

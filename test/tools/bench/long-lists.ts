@@ -2,7 +2,7 @@ import type { AwsStub } from './aws-stub.ts';
 import { list } from './events.ts';
 import type { Programs } from './programs.ts';
 import { repeat } from './repeat.ts';
-import { startSide } from './side.ts';
+import { type Side, startSide } from './side.ts';
 
 export const LENGTHS = [1, 100, 1000, 5000] as const;
 type Length = (typeof LENGTHS)[number];
@@ -14,26 +14,27 @@ type Figure = `${'receive' | 'work'} ${Length}`;
  */
 const LEAST_EVENTS = 300;
 
+/** Passes the worker every queued message, including those that it queues itself. Returns its CPU time. */
+export async function workThrough(work: Side, aws: AwsStub): Promise<number> {
+  let cpuMs = 0;
+  for (let messages = aws.takeMessages(); messages.length > 0; messages = aws.takeMessages()) {
+    const ran = await work.run(messages.map((body, n) => ({ Records: [{ messageId: `${n}`, body }] })));
+    cpuMs += ran.cpuMs;
+    aws.takeSent();
+  }
+  return cpuMs;
+}
+
 /** Measures the CPU time per event of a batch delivery, in the receive function and in the worker. */
 export async function measureLongLists(programs: Programs, aws: AwsStub, limitMs: number) {
   const receive = startSide(programs.receiveLists);
   const work = startSide(programs.workLists);
 
-  async function workThrough(): Promise<number> {
-    let cpuMs = 0;
-    for (let bodies = aws.takeMessages(); bodies.length > 0; bodies = aws.takeMessages()) {
-      const ran = await work.run(bodies.map((body, n) => ({ Records: [{ messageId: `${n}`, body }] })));
-      cpuMs += ran.cpuMs;
-      aws.takeSent();
-    }
-    return cpuMs;
-  }
-
   async function measure(length: Length): Promise<readonly [number, number]> {
     const lists = Array.from({ length: Math.ceil(LEAST_EVENTS / length) }, () => list(length));
     const { cpuMs } = await receive.run(lists);
     const events = lists.length * length;
-    return [cpuMs / events, (await workThrough()) / events];
+    return [cpuMs / events, (await workThrough(work, aws)) / events];
   }
 
   await measure(100);

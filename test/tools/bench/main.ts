@@ -17,12 +17,13 @@ import { printHeading, printRow, type Row } from './budget.ts';
 import { measureColdStarts } from './cold-starts.ts';
 import { SECRET } from './events.ts';
 import { STRIPE_SECRET } from './invoice.ts';
+import { BATCH_LENGTH, BODIES, measureBatch, measureBody } from './large-deliveries.ts';
 import { LENGTHS, measureLongLists } from './long-lists.ts';
 import { measurePostgres } from './postgres.ts';
 import { buildBaseline, buildPrograms } from './programs.ts';
 import { measureReadThenWrite } from './read-then-write.ts';
 import { formatRatio } from './repeat.ts';
-import { DELAY_MS, measureResponseTimes } from './response-times.ts';
+import { DELAY_MS, KINDS, measureResponseTimes } from './response-times.ts';
 import { SIDES, type SideName } from './sides.ts';
 import { measureSingleEvents } from './single-events.ts';
 
@@ -60,20 +61,37 @@ console.log(
 printHeading('', ['**Oncehook**', 'Powertools', 'check, then act', 'bare calls']);
 
 const response = await measureResponseTimes(programs, aws, limitMs);
-for (const [kind, budget] of [
-  ['new', '≤ 0.85'],
-  ['duplicate', '≤ 1.2'],
+for (const [name, setting, budgets] of [
+  ['byDefault', 'default settings', ['≤ 0.85', '≤ 1.3', '≤ 1.1']],
+  ['oncehook', 'history off', ['≤ 0.8', '≤ 1.1', '≤ 1.1']],
+  ['withEffects', 'with effects', ['≤ 1.15', '≤ 1.3', '≤ 1.1']],
 ] as const) {
-  const what = `${kind} event: response time, with ${DELAY_MS} ms added to each DynamoDB request`;
-  row(what, '', (name) => `${response.values[`${name} ${kind}`].toFixed(1)} ms`);
-  timedRow('÷ Powertools', budget, formatRatio(response.ratios[kind]));
-  for (const [name, setting] of [
-    ['withHistory', 'with history'],
-    ['withEffects', 'with history and effects, as `init` sets them'],
-  ] as const) {
-    timedRow(setting, '', `${response.values[`${name} ${kind}`].toFixed(1)} ms`);
-    timedRow('÷ Powertools', '', formatRatio(response.ratios[`${name} ${kind}`]));
+  for (const [n, kind] of KINDS.entries()) {
+    const what = `${setting}, ${kind}: response time, with ${DELAY_MS} ms added to each request`;
+    row(what, '', (side) => `${response.values[`${side === 'oncehook' ? name : side} ${kind}`].toFixed(1)} ms`);
+    timedRow('÷ Powertools', budgets[n] ?? '', formatRatio(response.ratios[`${name} ${kind} ÷ Powertools`]));
   }
+}
+
+for (const size of Object.keys(BODIES) as (keyof typeof BODIES)[]) {
+  const { values: times, ratios } = await measureBody(programs, aws, limitMs, size);
+  for (const [name, setting] of [
+    ['byDefault', 'default settings'],
+    ['oncehook', 'history off'],
+  ] as const) {
+    for (const kind of ['response', 'CPU'] as const) {
+      const both = `${times[`${name} ${kind}`].toFixed(1)} ms ÷ ${times[`powertools ${kind}`].toFixed(1)} ms`;
+      const ratio = formatRatio(ratios[`${name} ${kind} ÷ Powertools`]);
+      timedRow(`${setting}, body of ${size}: ${kind} time ÷ Powertools`, '', `${ratio}, ${both}`);
+    }
+  }
+}
+
+const batch = await measureBatch(programs, aws, limitMs);
+for (const kind of ['response', 'CPU'] as const) {
+  const both = `${batch.values[`byDefault ${kind}`].toFixed(0)} ms ÷ ${batch.values[`powertools ${kind}`].toFixed(0)} ms`;
+  const ratio = formatRatio(batch.ratios[`byDefault ${kind} ÷ Powertools`]);
+  timedRow(`default settings, batch of ${BATCH_LENGTH}: ${kind} time ÷ Powertools`, '', `${ratio}, ${both}`);
 }
 
 const single = await measureSingleEvents(programs, aws, limitMs);
@@ -82,10 +100,10 @@ for (const [kind, budget] of [
   ['duplicate', '≤ 1.6'],
 ] as const) {
   const ofBare = `1 (${single.values[`bare ${kind}`].toFixed(1)} ms)`;
-  row(`${kind} event: CPU time`, '', (name) =>
+  row(`history off, ${kind} event: CPU time`, '', (name) =>
     name === 'bare' ? ofBare : formatRatio(single.ratios[`${name} ${kind}`]),
   );
-  timedRow('÷ Powertools', budget, formatRatio(single.ratios[kind]));
+  timedRow('÷ Powertools', budget, formatRatio(single.ratios[`oncehook ${kind} ÷ Powertools`]));
   const asked = (name: SideName) => single.asked[`${name} ${kind}`];
   row('requests to DynamoDB', kind === 'new' ? '2' : '1', (name) => `${asked(name).requests}`);
   row('write units', kind === 'new' ? '9' : '1', (name) => `${asked(name).writeUnits}`);
@@ -94,12 +112,13 @@ for (const [kind, budget] of [
 
 const cold = await measureColdStarts(programs, aws, limitMs);
 for (const [kind, what, budget] of [
-  ['start', 'cold start: load and first response', '≤ 1.1'],
+  ['start', 'history off, cold start: load and first response', '≤ 1.1'],
   ['first', 'first response alone', ''],
 ] as const) {
   const ofBare = `1 (${cold.values[`bare ${kind}`].toFixed(0)} ms)`;
   row(what, '', (name) => (name === 'bare' ? ofBare : formatRatio(cold.ratios[`${name} ${kind}`])));
-  timedRow('÷ Powertools', budget, formatRatio(cold.ratios[kind]));
+  timedRow('÷ Powertools', budget, formatRatio(cold.ratios[`oncehook ${kind} ÷ Powertools`]));
+  timedRow('with default settings ÷ Powertools', budget, formatRatio(cold.ratios[`byDefault ${kind} ÷ Powertools`]));
 }
 
 if (values.baseline !== undefined) {

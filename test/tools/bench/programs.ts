@@ -10,6 +10,7 @@ import { buildRuntime } from '../../../scripts/build-runtime.ts';
 import { CONFIG } from '../../support/config.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import type { AwsStub } from './aws-stub.ts';
+import { SECRET } from './events.ts';
 import { INIT_ENTRY, INIT_HISTORY } from './history/init-project.ts';
 import { STRIPE_SECRET } from './invoice.ts';
 import type { Program } from './side.ts';
@@ -17,10 +18,12 @@ import type { Program } from './side.ts';
 const PEERS = {
   bare: 'sides/bare.ts',
   powertools: 'peers/powertools.ts',
+  powertoolsLists: 'peers/powertools-lists.ts',
   checkThenAct: 'sides/check-then-act.ts',
 } as const;
 
-type OwnProgram = 'oncehook' | 'withHistory' | 'withEffects' | 'receiveLists' | 'workLists';
+/** `oncehook` has `history: false`, like the bare calls that copy its requests. */
+type OwnProgram = 'byDefault' | 'oncehook' | 'withEffects' | 'receiveLists' | 'workLists';
 export type Programs = Readonly<Record<OwnProgram | keyof typeof PEERS, Program>>;
 
 export async function buildPrograms(folder: string, aws: AwsStub): Promise<Programs> {
@@ -50,7 +53,7 @@ export async function buildPrograms(folder: string, aws: AwsStub): Promise<Progr
     }).bundles;
   const plain = bundle('oncehook', INIT_ENTRY, true);
   const recording = bundle('with-history', INIT_ENTRY, false);
-  const lists = bundle('lists', 'test/support/batch-source.ts', true);
+  const lists = bundle('lists', 'test/support/batch-source.ts', false);
   const own = (bundles: string, name: 'receive' | 'work', variables: Program['env'] = {}): Program => ({
     file: join(bundles, name, 'index.mjs'),
     env: { ...env, ...writeEnvironment(name, config), ...variables },
@@ -76,12 +79,13 @@ export async function buildPrograms(folder: string, aws: AwsStub): Promise<Progr
   const peer = (name: keyof typeof PEERS): Program => ({ file: join(folder, `${name}.mjs`), env });
   return {
     oncehook: own(plain, 'receive'),
-    withHistory: own(recording, 'receive', history(false)),
+    byDefault: own(recording, 'receive', history(false)),
     withEffects: own(recording, 'receive', history(true)),
-    receiveLists: own(lists, 'receive'),
-    workLists: own(lists, 'work'),
+    receiveLists: own(lists, 'receive', history(false)),
+    workLists: own(lists, 'work', history(false)),
     bare: peer('bare'),
     powertools: peer('powertools'),
+    powertoolsLists: { ...peer('powertoolsLists'), env: { ...env, SIGNING_SECRET: SECRET } },
     checkThenAct: peer('checkThenAct'),
   };
 }

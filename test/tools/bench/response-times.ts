@@ -6,12 +6,12 @@ import { type Side, startSide } from './side.ts';
 import { eventsFor, SIDES, toPowertools } from './sides.ts';
 import { EVENTS_PER_ROUND, WARM_UP } from './single-events.ts';
 
-const KINDS = ['new', 'duplicate'] as const;
-const NAMES = ['withEffects', 'withHistory', ...SIDES] as const;
+export const KINDS = ['new', 'duplicate', 'late duplicate'] as const;
+const NAMES = ['withEffects', 'byDefault', ...SIDES] as const;
 type Name = (typeof NAMES)[number];
 type Figure = `${Name} ${(typeof KINDS)[number]}`;
 
-/** The time that is added to each DynamoDB request. DynamoDB normally responds in single-digit milliseconds. */
+/** The time that is added to each request to AWS. DynamoDB normally responds in single-digit milliseconds. */
 export const DELAY_MS = 5;
 
 /** Measures how long a warm function takes to respond to a new event and to a duplicate. */
@@ -28,7 +28,7 @@ export async function measureResponseTimes(programs: Programs, aws: AwsStub, lim
   // A delivery also succeeds if its event or its history is queued, which would distort the measurement.
   for (const [name, requests] of [
     ['oncehook', 2],
-    ['withHistory', 3],
+    ['byDefault', 3],
     ['withEffects', 4],
   ] as const) {
     aws.takeSent();
@@ -37,28 +37,28 @@ export async function measureResponseTimes(programs: Programs, aws: AwsStub, lim
       throw new Error(`${name} did not finish its events inline, with ${requests} requests each`);
   }
 
-  aws.delayDynamoDb(DELAY_MS);
+  const old = Array.from({ length: EVENTS_PER_ROUND }, () => invoicePaid({ ageSeconds: 3600 }));
+  for (const name of NAMES) if (name !== 'bare') await sides[name].run(old);
+
+  aws.delay(DELAY_MS);
   const measured = await repeat(
     limitMs,
     async (round) => {
       const times: Partial<Record<Figure, number>> = {};
       for (const name of round % 2 === 0 ? NAMES : NAMES.toReversed()) {
         const some = eventsFor(name, EVENTS_PER_ROUND, like);
-        for (const kind of KINDS) times[`${name} ${kind}`] = (await sides[name].run(some)).elapsedMs / EVENTS_PER_ROUND;
+        for (const kind of KINDS) {
+          const events = kind === 'late duplicate' && name !== 'bare' ? old : some;
+          times[`${name} ${kind}`] = (await sides[name].run(events)).elapsedMs / EVENTS_PER_ROUND;
+        }
       }
       aws.takeSent();
       return times as Record<Figure, number>;
     },
-    {
-      ...toPowertools(KINDS),
-      'withEffects new': ['withEffects new', 'powertools new'],
-      'withEffects duplicate': ['withEffects duplicate', 'powertools duplicate'],
-      'withHistory new': ['withHistory new', 'powertools new'],
-      'withHistory duplicate': ['withHistory duplicate', 'powertools duplicate'],
-    },
+    toPowertools(KINDS, ['byDefault', 'oncehook', 'withEffects']),
     FINE,
   );
-  aws.delayDynamoDb(0);
+  aws.delay(0);
   for (const name of NAMES) await sides[name].end();
   return measured;
 }

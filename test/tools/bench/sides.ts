@@ -8,7 +8,7 @@ export type SideName = (typeof SIDES)[number];
 
 /** @param like The requests that Oncehook sent for one event. The `bare` side sends copies of them. */
 export const eventsFor = (
-  name: SideName | 'withHistory' | 'withEffects',
+  name: SideName | 'byDefault' | 'withEffects',
   count: number,
   like: readonly Sent[],
 ): object[] => Array.from({ length: count }, () => (name === 'bare' ? inputsLike(like) : invoicePaid()));
@@ -22,9 +22,13 @@ export const toBare = <Kind extends string>(kinds: readonly Kind[]) =>
     kinds.flatMap((kind) => SIDES.map((name) => [`${name} ${kind}`, [`${name} ${kind}`, `bare ${kind}`] as const])),
   ) as Record<`${SideName} ${Kind}`, readonly [`${SideName} ${Kind}`, `bare ${Kind}`]>;
 
-/** Defines the ratio of Oncehook to Powertools, for each kind of measurement. The budgets apply to these. */
-export const toPowertools = <Kind extends string>(kinds: readonly Kind[]) =>
-  Object.fromEntries(kinds.map((kind) => [kind, [`oncehook ${kind}`, `powertools ${kind}`] as const])) as Record<
-    Kind,
-    readonly [`oncehook ${Kind}`, `powertools ${Kind}`]
-  >;
+/** Defines the ratio of each of Oncehook's programs to Powertools, for each kind of measurement. These have budgets. */
+export const toPowertools = <Kind extends string, Name extends string>(
+  kinds: readonly Kind[],
+  names: readonly Name[],
+) =>
+  Object.fromEntries(
+    kinds.flatMap((kind) =>
+      names.map((name) => [`${name} ${kind} ÷ Powertools`, [`${name} ${kind}`, `powertools ${kind}`] as const]),
+    ),
+  ) as Record<`${Name} ${Kind} ÷ Powertools`, readonly [`${Name} ${Kind}`, `powertools ${Kind}`]>;

@@ -45,7 +45,7 @@ export async function measureSingleEvents(programs: Programs, aws: AwsStub, limi
       aws.takeSent();
       return times as Record<Figure, number>;
     },
-    { ...toBare(KINDS), ...toPowertools(KINDS) },
+    { ...toBare(KINDS), ...toPowertools(KINDS, ['oncehook']) },
     FINE,
   );
   for (const name of SIDES) await sides[name].end();
