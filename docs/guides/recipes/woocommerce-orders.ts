@@ -1,7 +1,7 @@
 // Credits each completed order once, however late it is edited. It does not subtract refunds.
 // Set `tags` before the first event, or erasing a customer with `--tag customer-7` misses the earlier events.
 // If the source has tenants, add `event.tenant` to both keys. `woocommerce.ts` is in ../custom-providers.md.
-import { defineSources, type Handler, hours, Permanent, tables } from 'oncehook';
+import { defineSources, type Handler, Permanent, tables } from 'oncehook';
 import { wooCommerce } from './woocommerce.ts';
 
 type Order = { id: number; status: string; customer_id: number; currency: string; total: string };
@@ -25,7 +25,6 @@ const creditOrder: Handler<Order> = async ({ body }, work) => {
 export const sources = defineSources({
   shop: {
     provider: wooCommerce,
-    retryFor: hours(20),
     tags({ type, body }) {
       const { id, customer_id: customer } = body as Order;
       const [resource] = type.split('.');

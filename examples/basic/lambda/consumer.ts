@@ -1,4 +1,4 @@
-import { hours, type MessageHandler, onceConsumer, type Topics } from 'oncehook';
+import { type MessageHandler, onceConsumer, type Topics } from 'oncehook';
 
 // The messages that handlers may emit. Give each topic a handler below, or its messages are parked.
 declare module 'oncehook' {
@@ -22,4 +22,4 @@ const sendReceipt: MessageHandler<Topics['receipt.requested']> = async ({ payloa
   console.log(`Receipt for ${payload.account}: ${payload.amount} ${payload.currency}`);
 };
 
-export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20) });
+export const consumer = onceConsumer({ 'receipt.requested': sendReceipt });

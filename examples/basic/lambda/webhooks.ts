@@ -1,4 +1,4 @@
-import { defineSources, hours, stripe } from 'oncehook';
+import { defineSources, stripe } from 'oncehook';
 import type Stripe from 'stripe';
 import { creditInvoice } from './handlers/credit-invoice.ts';
 
@@ -8,7 +8,6 @@ export { consumer } from './consumer.ts';
 export const sources = defineSources({
   stripe: {
     provider: stripe<Stripe.Event>({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
-    retryFor: hours(20),
     on: { 'invoice.paid': creditInvoice },
   },
 });

@@ -5,7 +5,6 @@ import { credit } from '../../../lambda/handlers/credit.ts';
 import { creditInvoice, type InvoicePaid } from '../../../lambda/handlers/credit-invoice.ts';
 import { creditSlip } from '../../../lambda/handlers/credit-slip.ts';
 import { setPlan } from '../../../lambda/handlers/set-plan.ts';
-import { hours } from '../../../lambda/oncehook.ts';
 import { attempt, attemptMessage } from '../../../lambda/testing.ts';
 import { consumer, sources } from '../../../lambda/webhooks.ts';
 import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
@@ -30,12 +29,6 @@ const invoice = (changes: Partial<InvoicePaid['data']['object']>): InvoicePaid =
 });
 
 describe('the example application', () => {
-  it.each(['stripe', 'github', 'bazaar'])('retries an event of %s for 20 hours', (source) => {
-    const rules = [...(sources.get(source)?.rules.values() ?? [])];
-
-    expect(new Set(rules.map(({ retryFor }) => retryFor))).toEqual(new Set([hours(20)]));
-  });
-
   it.each(['4900', undefined])('fails permanently for an invoice with the amount %j', async (amount) => {
     const attempted = await attempt(creditInvoice, { body: invoice({ amount_paid: amount as never }) });
 

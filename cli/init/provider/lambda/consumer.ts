@@ -1,4 +1,4 @@
-import { hours, type MessageHandler, onceConsumer, type Topics } from 'oncehook';
+import { type MessageHandler, onceConsumer, type Topics } from 'oncehook';
 
 // The messages that handlers may emit. Give each topic a handler below, or its messages are parked.
 declare module 'oncehook' {
@@ -12,4 +12,4 @@ const logCount: MessageHandler<Topics['event.counted']> = async ({ payload }) =>
   console.log(`Counted ${payload.type}`);
 };
 
-export const consumer = onceConsumer({ 'event.counted': logCount }, { retryFor: hours(20) });
+export const consumer = onceConsumer({ 'event.counted': logCount });
