@@ -82,7 +82,8 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
           .slice(0, 1)
           .map(({ name }) => secrets.secretsOf(name, 'start')),
         ...(all.some(({ process, findTenant }) => process === 'inline' || findTenant !== undefined)
-          ? [dynamodb.send(warmUpRead)]
+          ? // With history, a new event needs two connections at once.
+            Array.from({ length: history === undefined ? 1 : 2 }, () => dynamodb.send(warmUpRead))
           : []),
       ]);
       await withTimeout(warmUp, WARM_UP_TIMEOUT).catch(() => telemetry.warn('warm-up timed out', {}));

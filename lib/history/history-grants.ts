@@ -32,7 +32,7 @@ export function historyGrants({
     });
   // Bodies are named `<source>/<hash>`. The pattern excludes the provider keys that verify signatures.
   const putBodies = (): PolicyStatement => allow(['s3:PutObject'], bodies.arnForObjects('*/*'));
-  const record = ['dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:UpdateItem'];
+  const record = ['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:PutItem', 'dynamodb:UpdateItem'];
   return {
     receive: [
       allow(record, table.tableArn),

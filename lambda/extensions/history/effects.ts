@@ -19,8 +19,9 @@ import { tableName } from '../../process/handler/writes.ts';
 import type { ProcessEvent } from '../../process/process-event.ts';
 import type { Store } from '../../process/store.ts';
 import type { HistoryEffects } from './adapters/history-effects.ts';
-import type { DurableWrite, DurableWriteDeps } from './durable-writes.ts';
+import type { DurableWrite } from './durable-writes.ts';
 import { buildEffects, type DescribeTable } from './records/effects.ts';
+import type { HistoryRecord } from './records/history-record.ts';
 import type { WriteChange } from './write-change.ts';
 
 interface EffectsDeps extends Pick<Environment<'work'>, 'tables' | 'keyAttributes'> {
@@ -63,7 +64,7 @@ export function recordEffects(deps: EffectsDeps, processEvent: ProcessEvent): Pr
 
 /** Lets `write` also store the effects of a change. It returns no record for such a change, because it reads none. */
 export const writingEffects =
-  (write: WriteChange, stored: Pick<HistoryEffects, 'add'>): DurableWriteDeps['write'] =>
+  (write: WriteChange, stored: Pick<HistoryEffects, 'add'>): WriteChange<HistoryRecord | undefined> =>
   async (change, ...rest) => {
     const { effects, envelope } = change;
     if (effects === undefined) return write(change, ...rest);

@@ -52,12 +52,12 @@ export interface HistoryTable {
   readResponseBodies(key: string): Promise<ReadonlyMap<EpochMs, Uint8Array>>;
   /** @returns `false` if the stored revision is no longer the record's. */
   save(record: HistoryRecord, payload?: StoredPayload | 'erase', slots?: SlotWrites): Promise<boolean>;
-  /** Saves a change without a read. @returns `false` if the stored record is not `expected`. */
-  replace(expected: HistoryRecord, record: HistoryRecord): Promise<boolean>;
+  /** Saves a change without a read, if the stored record is `expected`. Otherwise it returns that, as `create` does. */
+  replace(expected: HistoryRecord, record: HistoryRecord): Promise<'saved' | HistoryRecord | undefined>;
   /**
    * Saves a record's first revision. If the record exists, returns it instead, which needs permission to read payloads.
    */
-  create(record: HistoryRecord, payload: StoredPayload | undefined): Promise<'created' | HistoryRecord | undefined>;
+  create(record: HistoryRecord, payload: StoredPayload | undefined): Promise<'saved' | HistoryRecord | undefined>;
   /** Eventually consistent. It returns fewer than `limit` entries only if the range has no more. */
   query(query: IndexQuery): Promise<readonly IndexEntry[]>;
 }
@@ -73,13 +73,14 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
     return Item === undefined ? undefined : decodeHistoryRecord(Item);
   }
 
-  async function update(input: UpdateItemCommandInput): Promise<boolean> {
+  async function updateOrReturn(input: UpdateItemCommandInput): Promise<'saved' | HistoryRecord | undefined> {
     try {
-      await client.send(new UpdateItemCommand(input));
-      return true;
+      await client.send(new UpdateItemCommand({ ...input, ReturnValuesOnConditionCheckFailure: 'ALL_OLD' }));
+      return 'saved';
     } catch (error) {
-      if (isConditionFailed(error)) return false;
-      throw error;
+      if (!isConditionFailed(error)) throw error;
+      const item = itemOf(error);
+      return item && decodeHistoryRecord(item);
     }
   }
 
@@ -115,19 +116,17 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
       const { Item } = await client.send(new GetItemCommand({ ...itemAt(key), ...withResponseBodies() }));
       return Item === undefined ? new Map() : decodeResponseBodies(Item);
     },
-    save: (record, payload, slots) => update(buildSave(table, record, payload, slots)),
-    replace: (expected, record) => update(buildReplace(table, expected, record)),
-    async create(record, payload) {
-      const input = { ...buildSave(table, record, payload), ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
+    async save(record, payload, slots) {
       try {
-        await client.send(new UpdateItemCommand(input));
-        return 'created';
+        await client.send(new UpdateItemCommand(buildSave(table, record, payload, slots)));
+        return true;
       } catch (error) {
-        if (!isConditionFailed(error)) throw error;
-        const item = itemOf(error);
-        return item === undefined ? read(record.key) : decodeHistoryRecord(item);
+        if (isConditionFailed(error)) return false;
+        throw error;
       }
     },
+    replace: (expected, record) => updateOrReturn(buildReplace(table, expected, record)),
+    create: async (record, payload) => (await updateOrReturn(buildSave(table, record, payload))) ?? read(record.key),
     async query({ index, partition, from = '0', to = 'z', newestFirst = false, limit }) {
       if (from > to) return [];
       const input = {

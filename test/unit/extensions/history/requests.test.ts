@@ -18,6 +18,15 @@ async function aQueuedSource() {
   };
 }
 
+it('a receiver with history opens a connection for each of the two first writes before its first delivery', async () => {
+  const h = await createTestSystem();
+  const start = h.stage.calls.length;
+
+  await h.makeReady();
+
+  expect(h.stage.calls.slice(start).map(({ name }) => name)).toEqual(['GetItemCommand', 'GetItemCommand']);
+});
+
 describe('history requests for a queued event', () => {
   it('reads the record of a new event once', async () => {
     const h = await aQueuedSource();
@@ -84,8 +93,21 @@ describe("history requests for a batch's entries", () => {
     if (count > 100) await h.work().then(() => h.workAll(HISTORY_QUEUE));
     await h.workAll();
 
-    expect(h.stage.calls.length - start - 4 * count).toBeLessThan(10);
+    expect(h.stage.calls.length - start - 4 * count).toBeLessThanOrEqual(5 + count / 50);
     expect(await h.json('events list --source batch --status processed --limit 1000')).toHaveLength(count);
+    expect(await h.services.history?.read('batch#e7')).toMatchObject({ state: 'finished', tags: ['cus_7'] });
+  });
+
+  it('are as many if the entries are applied before their queued records are written', async () => {
+    const h = await createTestSystem();
+    const start = h.stage.calls.length;
+
+    await h.deliverBatch(entries(100));
+    await h.workAll();
+    await h.workAll(HISTORY_QUEUE);
+
+    const bodyWrites = h.stage.calls.filter((call) => isHistoryCall(call) && call.name === 'PutItemCommand').length;
+    expect(h.stage.calls.length - start - bodyWrites).toBe(4 * 100 + 1);
     expect(await h.services.history?.read('batch#e7')).toMatchObject({ state: 'finished', tags: ['cus_7'] });
   });
 
