@@ -59,7 +59,8 @@ export function upgradeEnvelope<E extends Envelope>(
 
 /**
  * The reason to park an envelope whose current ID depends on the URL that it lacks. A redelivery continues the envelope's
- * row if there is one. Without a row, it may already have been applied under the current ID.
+ * row if there is one. Without a row, it may already have been applied under the current ID. The row that this park
+ * creates has `ambiguity` from its claim on, which parks every later attempt until an operator decides.
  */
 export async function checkLostUrl(
   source: Source,
@@ -68,7 +69,7 @@ export async function checkLostUrl(
 ): Promise<FailureSummary | undefined> {
   if (!hashesUrl(source) || !needsUpgrade(source, envelope)) return undefined;
   const row = await readRow(inboxKey(envelope.source, envelope.eventId));
-  if (row !== undefined && row.lastError?.name !== AMBIGUOUS_ID) return undefined;
+  if (row !== undefined) return undefined;
   const message =
     'an earlier release queued this event under another ID than its retries get. If a retry was applied, discard it; otherwise run dlq redrive --process-ambiguous';
   return { name: AMBIGUOUS_ID, message };

@@ -1,7 +1,7 @@
 /** A message that was queued under an earlier ID, and the provider's redelivery, which gets the current ID. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { hours, toIso } from '../../../lambda/core/time.ts';
-import { defineSources, type IdentifiableEvent, linear } from '../../../lambda/oncehook.ts';
+import { defineSources, type IdentifiableEvent, linear, twilio } from '../../../lambda/oncehook.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createReceiver, EVENTS } from '../../support/receiver.ts';
 
@@ -79,5 +79,52 @@ describe('a Linear project update that 0.21.0 queued', () => {
     await drain();
 
     expect(applied).toEqual([SECOND, FIRST]);
+  });
+});
+
+describe('a Twilio message that was queued without its URL', () => {
+  const FORM = 'MessageSid=SM1&SmsStatus=received&Body=hi';
+  const MESSAGE = `{"v":1,"source":"s","eventId":"SM1|received","type":"received","receivedAtMs":${T0},"headers":{},"body":"${btoa(FORM)}"}`;
+
+  /** The first attempt to park the message claims its row, and cannot release it. */
+  async function afterFailedPark(isRedelivered: boolean) {
+    const handle = vi.fn(async () => {});
+    const source = { provider: twilio(), publicUrl: 'https://hooks.example/in', on: { '*': handle } };
+    const receiver = await createReceiver(defineSources({ s: source }), { s: ['ab'.repeat(16)] });
+    if (isRedelivered) await receiver.sendSigned('s', { body: FORM });
+    await receiver.workAll();
+    expect(handle).toHaveBeenCalledTimes(Number(isRedelivered));
+
+    const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
+    receiver.stage.intercept(({ name }) => (name === 'UpdateItemCommand' ? { before: denied } : undefined));
+    receiver.queues.put(EVENTS, MESSAGE);
+    await receiver.workAll();
+    receiver.stage.intercept(undefined);
+    expect(await receiver.stage.items('inbox')).toContainEqual(
+      expect.objectContaining({ id: 's#SM1|received', status: 'claimed' }),
+    );
+    receiver.clock.advance(hours(1));
+    await receiver.workAll();
+    return { receiver, handle };
+  }
+
+  it('is not applied after its redelivery, even if its park fails and it is redriven', async () => {
+    const { receiver, handle } = await afterFailedPark(true);
+
+    receiver.redrive('command line');
+    await receiver.workAll();
+
+    expect(handle).toHaveBeenCalledTimes(1);
+    expect(new Set(receiver.parked().map(({ parked }) => parked?.reason))).toEqual(new Set(['ambiguous-id']));
+  });
+
+  it('is applied once if an operator decides that it is new', async () => {
+    const { receiver, handle } = await afterFailedPark(false);
+    expect(handle).not.toHaveBeenCalled();
+
+    receiver.redrive('forced');
+    await receiver.workAll();
+
+    expect([handle.mock.calls.length, receiver.parked(), receiver.queued()]).toEqual([1, [], []]);
   });
 });
