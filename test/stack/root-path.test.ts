@@ -26,6 +26,13 @@ function build(props: Partial<ReceiverProps>) {
 }
 
 describe("path: '/'", () => {
+  it('keeps the logical IDs of its routes, because a second route with the same key cannot be created', () => {
+    expect(Object.keys(build({ path: '/' }).routes)).toEqual([
+      'IngressTenantWebhookgithubA82EA48A',
+      'IngressWebhookstripeCFFFD1CB',
+    ]);
+  });
+
   it('leaves no prefix in the routes, throttles, permission, outputs and reconciliation', () => {
     const { stack, hooks, template, routes } = build({ path: '/' });
     const keys = ['ANY /github/{tenant}', 'ANY /stripe'];

@@ -60,6 +60,16 @@ describe('an inbox row', () => {
       },
       { bodyHash: '', hold: { at: AT_MS, by: 'ada', reason: 'r' } },
     ],
+    [
+      'a step whose result is a bigint of 127 digits',
+      { steps: { count: { json: `1${'0'.repeat(125)}1`, finishedAt: AT } } },
+      { steps: { count: { value: 10n ** 126n + 1n } } },
+    ],
+    [
+      'an emptied record of reads',
+      { steps: { 'pay reads 1': { finishedAt: AT } } },
+      { steps: { 'pay reads 1': { finishedAt: AT } } },
+    ],
     ['warnings', { status: 'processed', processedAt: AT, warnings }, { warnings }],
   ])('opens with %s', (_title, attributes, expected) => {
     expect(decodeRow(encodeItem({ ...ROW, ...attributes }))).toMatchObject(expected);
@@ -74,6 +84,13 @@ it.each([
   const message = `{"v":1,"source":"shop","eventId":"e1","type":"paid","receivedAtMs":1796083200000,"force":true,"reason":"${reason}","lastError":{"name":"${name}","message":"m"},"headers":{},"body":"e30="}`;
 
   expect(decodeEnvelope(message).wait).toMatchObject({ force: true, parked: { reason, lastError: { name } } });
+});
+
+it('an event time in milliseconds that was read as seconds stays 1,000 times too large', () => {
+  const message =
+    '{"v":1,"source":"shop","eventId":"e1","type":"paid","receivedAtMs":1796083200000,"eventTimeMs":1796083200000000,"headers":{},"body":"e30="}';
+
+  expect(decodeEnvelope(message).occurredAt).toBe(AT_MS * 1000);
 });
 
 it("a tenant's locks, sequences, names, FIFO groups and S3 objects keep their keys", () => {
