@@ -1,3 +1,4 @@
+import { pathsUnder } from './engine/body-path.ts';
 import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { MuxEventType } from './event-types.ts';
@@ -23,6 +24,7 @@ export function mux(options: NoOptions = {}): ProviderPreset & KnownTypes<MuxEve
     id: [{ json: ['id'] }],
     type: [[{ json: ['type'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 'iso8601' },
+    secretFields: pathsUnder('data', 'stream_key srt_passphrase simulcast_targets.*.stream_key'),
     retryHorizonHours: 24,
     redelivers: true,
   });

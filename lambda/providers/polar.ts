@@ -27,6 +27,7 @@ export function polar<Event extends { readonly type: string } = never>(
     id: [{ header: 'webhook-id' }],
     type: [[{ json: ['type'] }]],
     eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
+    secretFields: [['data', 'client_secret']],
     headers: ['webhook-id', 'webhook-timestamp', 'webhook-api-version'],
     tags: pathsUnder(
       'data',

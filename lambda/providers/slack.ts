@@ -1,3 +1,4 @@
+import { pathsUnder } from './engine/body-path.ts';
 import { buildPreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SlackEventType } from './event-types.ts';
@@ -40,7 +41,11 @@ export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<Slac
       [{ json: ['type'] }],
     ],
     eventTime: { from: { json: ['event_time'] }, unit: 's' },
-    secretFields: [['token'], ['bot_access_token'], ['event', 'bot_access_token']],
+    secretFields: pathsUnder(
+      '',
+      'token bot_access_token event.bot_access_token',
+      'interactor.secret interactivity.interactor.secret *.inputs.*.interactor.secret',
+    ),
     headers: ['x-slack-request-timestamp'],
     retryHeaders: { 'x-slack-retry-num': null, 'x-slack-retry-reason': null },
     deadlineSeconds: 3,

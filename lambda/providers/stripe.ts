@@ -89,6 +89,8 @@ export function stripe<Event extends { readonly type: string } = never>(
     }),
     id: [{ json: ['id'] }],
     type: [[{ json: ['type'] }]],
+    // Under `object` and `previous_attributes`, and also in an invoice's `confirmation_secret` or an error's intent.
+    secretFields: pathsUnder('data.*', 'client_secret *.client_secret *.*.client_secret'),
     otherFormPrefix: 'v1.',
     eventTime: { from: { json: ['created'] }, unit: 's' },
     tags: [

@@ -1,4 +1,5 @@
 import { zoomIdRules } from '../upgrade/preset-id-rules.ts';
+import { pathsUnder } from './engine/body-path.ts';
 import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import { joinedIf } from './engine/event-id.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
@@ -36,7 +37,13 @@ export function zoom(options: NoOptions = {}): ProviderPreset & KnownTypes<ZoomE
     earlierIdRules: zoomIdRules(),
     type: [[{ json: ['event'] }]],
     eventTime: { from: { json: ['event_ts'] }, unit: 'ms' },
-    secretFields: [['download_token']],
+    secretFields: [
+      ['download_token'],
+      ...pathsUnder(
+        'payload.*',
+        'password encrypted_password h323_password pstn_password recording_play_passcode start_url',
+      ),
+    ],
     headers: ['x-zm-request-id', 'x-zm-request-timestamp', 'x-zm-trackingid'],
     retryHeaders: { 'x-zoom-retry-num': null, 'x-zoom-retry-reason': null },
     deadlineSeconds: 3,

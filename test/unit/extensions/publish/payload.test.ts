@@ -12,6 +12,8 @@ import {
   hmacScheme,
   mailgun,
   microsoftGraph,
+  mux,
+  polar,
   publish,
   sendgrid,
   shopify,
@@ -159,6 +161,73 @@ describe('a secret in the body', () => {
       { event_id: 'e1', event: { type: 'function_executed' } },
     ],
     ['Zoom', zoom(), { event: 'recording.completed', download_token: SECRET }, { event: 'recording.completed' }],
+    [
+      "Zoom's meetings",
+      zoom(),
+      {
+        event: 'meeting.updated',
+        payload: {
+          object: {
+            id: 1,
+            password: SECRET,
+            h323_password: SECRET,
+            recording_play_passcode: SECRET,
+            start_url: SECRET,
+          },
+          old_object: { encrypted_password: SECRET, pstn_password: SECRET },
+        },
+      },
+      { event: 'meeting.updated', payload: { object: { id: 1 }, old_object: {} } },
+    ],
+    [
+      "Slack's interactors",
+      slack(),
+      {
+        type: 'block_actions',
+        interactivity: { interactor: { id: 'U1', secret: SECRET } },
+        function_data: { inputs: { click: { interactor: { secret: SECRET } } } },
+      },
+      {
+        type: 'block_actions',
+        interactivity: { interactor: { id: 'U1' } },
+        function_data: { inputs: { click: { interactor: {} } } },
+      },
+    ],
+    [
+      'Stripe',
+      stripe(),
+      {
+        id: 'evt_1',
+        type: 'payment_intent.payment_failed',
+        data: {
+          object: { client_secret: SECRET, last_payment_error: { payment_intent: { client_secret: SECRET } } },
+          previous_attributes: { confirmation_secret: { client_secret: SECRET } },
+        },
+      },
+      {
+        id: 'evt_1',
+        type: 'payment_intent.payment_failed',
+        data: {
+          object: { last_payment_error: { payment_intent: {} } },
+          previous_attributes: { confirmation_secret: {} },
+        },
+      },
+    ],
+    [
+      'Mux',
+      mux(),
+      {
+        type: 'live',
+        data: { stream_key: SECRET, srt_passphrase: SECRET, simulcast_targets: [{ stream_key: SECRET }] },
+      },
+      { type: 'live', data: { simulcast_targets: [{}] } },
+    ],
+    [
+      'Polar',
+      polar(),
+      { type: 'checkout.created', data: { client_secret: SECRET } },
+      { type: 'checkout.created', data: {} },
+    ],
     [
       'Mailgun',
       mailgun(),
