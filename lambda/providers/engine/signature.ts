@@ -16,14 +16,15 @@
  *
  * The checks run in this order:
  *
- * 1. Missing, blank or oversized headers, too many signatures and malformed timestamps are rejected before any hashing,
- *    so that junk requests cost almost nothing.
+ * 1. Missing, blank or oversized headers and too many signatures are rejected before any hashing, so that junk requests
+ *    cost almost nothing.
  * 2. Repeated headers are rejected. API Gateway joins them with commas. With two timestamps or two IDs, one part of the
  *    receiver could use the signed one and another part the forged one. A list is accepted only where the scheme
  *    defines one.
  * 3. An ID that contains the separator of the signed parts is rejected. `a` + `.` + `1.2` and `a.1` + `.` + `2` are the
  *    same bytes, so an attacker could otherwise move the boundary and give one signed event several IDs.
- *    A timestamp with a leading zero is rejected for the same reason, if no separator precedes it.
+ *    A timestamp with a leading zero is rejected for the same reason, if no separator precedes it. The signature is
+ *    still compared for a refused ID or timestamp, because a correct one shows that a genuine event is being lost.
  * 4. Signatures of the wrong length are rejected, still without hashing. A digest's length is not secret. This catches
  *    SHA-1 instead of SHA-256, hex instead of base64, and truncation.
  * 5. Every signature is compared with every secret's digest in constant time. The comparison does not stop at the first
@@ -41,7 +42,7 @@ import { timingSafeEqual } from 'node:crypto';
 import { assertNever } from '../../core/assert-never.ts';
 import type { EpochMs } from '../../core/time.ts';
 import { computeSignature, type SignedValues, signatureLength } from './digest.ts';
-import { isSameText, matchSecrets, rejected, rejectedAlthoughSigned } from './match-secrets.ts';
+import { isSameText, matchSecrets, overrule, rejected, rejectedAlthoughSigned } from './match-secrets.ts';
 import { isPublicKeySignature, verifiesAny } from './public-key-signature.ts';
 import type { RejectionReason, Scheme, SignatureScheme, TokenScheme, Verification } from './scheme.ts';
 import { type ReadTimestamp, readSignedHeaders, readTimestamp } from './signed-headers.ts';
@@ -81,11 +82,12 @@ export function verifySignature(
   if (signed.kind === 'rejected') return signed;
 
   const candidates = signed.signatures.map(normalise(scheme)).filter(isWellFormed(scheme));
-  if (candidates.length === 0) return rejected('malformed_signature');
+  if (candidates.length === 0) return rejected(signed.refusal ?? 'malformed_signature');
 
   const { method = 'POST', url, body } = request;
   const values = { id: signed.id, timestamp: signed.timestamp?.text, body, method, url, fieldAt: signed.fieldAt };
   const matched = matchSecrets(scheme.secret, secrets, (key) => isSignedWith(scheme, key, values, candidates));
+  if (signed.refusal !== undefined) return overrule(matched, signed.refusal);
   if (matched.kind === 'rejected') return matched;
 
   const staleness = checkFreshness(scheme, signed.timestamp, body, nowMs, toleranceSeconds);
@@ -156,6 +158,7 @@ function checkFreshness(
   if (fieldAt === undefined) return 'unreadable_body';
   const late = readTimestamp(timestamp, {}, undefined, fieldAt);
   if (late.kind === 'rejected') return late.reason;
+  if (late.refusal !== undefined) return late.refusal;
   return late.value === undefined
     ? 'missing_timestamp'
     : findStaleness(timestamp, late.value.value, nowMs, toleranceSeconds);

@@ -12,19 +12,21 @@ import { readSignedBody } from './unverified-body.ts';
  */
 export const MAX_HEADER_LENGTH = 8192;
 
-/** A parsed timestamp. `text` is the form that was signed, and `value` is in the scheme's unit. */
+/** A parsed timestamp. `text` is the form that was signed, and `value` is in the scheme's unit, or `NaN` if the text is refused. */
 export interface ReadTimestamp {
   readonly text: string;
   readonly value: number;
 }
 
-/** A delivery's signature values, which are well-formed but not yet verified. */
+/** A delivery's signature values, which are not yet verified. */
 export type SignedHeaders =
   | {
       readonly kind: 'read';
       readonly signatures: readonly string[];
       readonly timestamp: ReadTimestamp | undefined;
       readonly id: string | undefined;
+      /** Set if the ID or the timestamp has a form that is refused, whatever the signature. */
+      readonly refusal: RejectionReason | undefined;
       /** Reads body fields. It is set only if {@link readsBodyFirst}. */
       readonly fieldAt: FieldReader | undefined;
     }
@@ -57,18 +59,18 @@ export function readSignedHeaders(scheme: SignatureScheme, headers: Headers, bod
 
   const timestamp = readTimestamp(scheme.timestamp, headers, signature.timestamp, fieldAt);
   if (timestamp.kind === 'rejected') return timestamp;
-  if (mayHaveMovedZero(scheme, timestamp.value)) return rejected('bad_timestamp');
 
   const id = readId(scheme, headers);
   if (id.kind === 'rejected') return id;
 
   const isComplete = scheme.signed.every((part) => typeof part !== 'object' || 'text' in part || fieldAt?.(part.json));
   if (!isComplete) return rejected('missing_field');
-  return { kind: 'read', signatures: signature.signatures, timestamp: timestamp.value, id: id.value, fieldAt };
+  const refusal = timestamp.refusal ?? (mayHaveMovedZero(scheme, timestamp.value) ? 'bad_timestamp' : id.refusal);
+  return { kind: 'read', signatures: signature.signatures, timestamp: timestamp.value, id: id.value, refusal, fieldAt };
 }
 
 type Reading<T> =
-  | { readonly kind: 'read'; readonly value: T | undefined }
+  | { readonly kind: 'read'; readonly value: T | undefined; readonly refusal?: RejectionReason | undefined }
   | { readonly kind: 'rejected'; readonly reason: RejectionReason };
 
 /**
@@ -89,9 +91,12 @@ export function readTimestamp(
   const text = from === 'signature' ? inSignature : 'header' in from ? headers[from.header] : fieldAt?.(from.json);
 
   if (text === undefined) return rejected('missing_timestamp');
-  if (text.includes(',')) return rejected('repeated_header');
   const value = parseTimestamp(unit, text);
-  return value === undefined ? rejected('bad_timestamp') : { kind: 'read', value: { text, value } };
+  if (value !== undefined) return { kind: 'read', value: { text, value } };
+  const refusal = text.includes(',') ? 'repeated_header' : 'bad_timestamp';
+  return text.length > MAX_HEADER_LENGTH
+    ? rejected(refusal)
+    : { kind: 'read', value: { text, value: Number.NaN }, refusal };
 }
 
 /** Whether a leading zero of the timestamp could belong to the signed value before it, because they have no separator. */
@@ -107,10 +112,10 @@ function readId(scheme: SignatureScheme, headers: Headers): Reading<string> {
 
   if (!hasText(id)) return rejected('missing_id');
   if (id.length > MAX_HEADER_LENGTH) return rejected('header_too_long');
-  if (id.includes(',')) return rejected('repeated_header');
+  if (id.includes(',')) return { kind: 'read', value: id, refusal: 'repeated_header' };
   const next = scheme.signed[scheme.signed.indexOf('id') + 1];
   const isAmbiguous = typeof next === 'object' && 'text' in next && id.includes(next.text);
-  return isAmbiguous ? rejected('bad_id') : { kind: 'read', value: id };
+  return { kind: 'read', value: id, refusal: isAmbiguous ? 'bad_id' : undefined };
 }
 
 const NOT_SIGNED = { kind: 'read', value: undefined } as const;
