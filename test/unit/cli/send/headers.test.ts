@@ -89,7 +89,7 @@ describe('oncehook send', () => {
   });
 
   it('notes that it sent a placeholder body only if the event type has no sample', async () => {
-    expect((await send(shopify(), ['products/update'])).notes).toMatch(/placeholder.*--file/);
+    expect((await send(shopify(), ['products/create'])).notes).toMatch(/placeholder.*--file/);
     expect((await send(shopify(), ['orders/paid'])).notes).not.toContain('placeholder');
   });
 

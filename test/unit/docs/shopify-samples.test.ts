@@ -1,0 +1,41 @@
+/** Runs the ordering guide's rule for Shopify on the samples of `oncehook send`. */
+import { expect, it } from 'vitest';
+import { epochMs, toIso } from '../../../lambda/core/time.ts';
+import { defineSources, type EventRule, shopify } from '../../../lambda/oncehook.ts';
+import { samples } from '../../../lambda/providers/samples/shopify.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
+import { sectionOf } from '../../support/docs/pages.ts';
+import { runSample } from '../../support/docs/run-sample.ts';
+
+const SECOND = Math.floor(Date.now() / 1000) * 1000;
+
+function sampleOf(type: string, id = 'e1') {
+  const now = epochMs(SECOND);
+  return Object(samples.types[type]?.({ id, type, now, iso: toIso(now) }, shopify()));
+}
+
+it('keeps the later of two updates of a product within one second, which arrives first', async () => {
+  const blocks = sectionOf('docs/guides/ordering.md', 'Keep the newest version with `order`').split('```');
+  const code = blocks.find((block) => block.includes("headers['x-shopify-triggered-at']"))?.replace(/^ts/, '') ?? '';
+  const { rule } = runSample<{ rule: EventRule }>(code);
+  const sources = defineSources({ shop: { provider: shopify(), on: { 'products/update': rule } } });
+  await using receiver = await testReceiver({ sources, tables: { products: { partitionKey: 'id' } } });
+
+  for (const [title, digits] of Object.entries({ later: '123456789', earlier: '123456788' })) {
+    const headers = { 'x-shopify-triggered-at': toIso(epochMs(SECOND)).replace('000Z', `${digits}Z`) };
+    await receiver.send('shop', { ...sampleOf('products/update', title), title }, { type: 'products/update', headers });
+    await receiver.drain();
+  }
+
+  expect(receiver.items('products')).toMatchObject([{ title: 'later' }]);
+  expect(receiver.outcomes.at(-1)?.outcome).toBe('superseded');
+});
+
+it('an order, its refund and its product have one SKU', () => {
+  const [order, refund, product] = ['orders/paid', 'refunds/create', 'products/update'].map((type) => sampleOf(type));
+
+  const skus = [order.line_items[0].sku, refund.refund_line_items[0].line_item.sku, product.variants[0].sku];
+
+  expect(skus).toEqual(Array(3).fill('TIDE-2027'));
+  expect([refund.order_id, refund.transactions[0].amount]).toEqual([order.id, order.total_price]);
+});
