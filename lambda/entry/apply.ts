@@ -17,7 +17,7 @@ type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
  */
 export function createApply(
   config: Config,
-  { dynamodb, clock, chance, telemetry, mapStack, testGeneration, targets }: ApplyParts,
+  { dynamodb, clock, chance, telemetry, mapStack, testGeneration, targets, recordWindow }: ApplyParts,
 ): ProcessEvent {
   const tables = { inbox: config.inboxTable, outbox: config.outboxTable, sequences: config.sequencesTable };
   return createProcessEvent({
@@ -28,6 +28,7 @@ export function createApply(
     mapStack,
     testGeneration,
     targets,
+    recordWindow,
     inboxCreatedAt: readInboxCreatedAt(process.env),
     inbox: createInboxStore(dynamodb, tables),
     locks: createLockStore(dynamodb, tables.sequences),

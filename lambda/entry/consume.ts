@@ -2,6 +2,7 @@
 
 import { consumer } from '#entry';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
+import { createWindowRecorder } from '../adapters/dynamodb/window-record.ts';
 import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
@@ -22,13 +23,15 @@ if (consumer === undefined) {
 const config = readEnvironment('consume', process.env);
 const telemetry = createConsumerTelemetry(config.metricNamespace);
 const sqs = createSqsClient();
+const dynamodb = createDynamoClient();
 const parts = {
   consumer,
   telemetry,
   mapStack,
   clock: systemClock,
   chance: systemChance,
-  dynamodb: createDynamoClient(),
+  dynamodb,
+  recordWindow: createWindowRecorder(dynamodb, config, systemClock),
   sqs,
   targets: connectTargets(sqs),
 };

@@ -85,6 +85,7 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
           ? // With history, a new event needs two connections at once.
             Array.from({ length: history === undefined ? 1 : 2 }, () => dynamodb.send(warmUpRead))
           : []),
+        ...(all.some(({ process }) => process === 'inline') ? [parts.recordWindow?.()] : []),
       ]);
       await withTimeout(warmUp, WARM_UP_TIMEOUT).catch(() => telemetry.warn('warm-up timed out', {}));
     },

@@ -2,6 +2,7 @@
 
 import { sources } from '#entry';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
+import { createWindowRecorder } from '../adapters/dynamodb/window-record.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
@@ -23,13 +24,15 @@ const history = readHistoryConfig(process.env);
 const onOverdue = (value: number): void =>
   createLog(config.metricNamespace).measure([{ name: METRICS.historyOverdueMs, value }]);
 const sqs = createSqsClient();
+const dynamodb = createDynamoClient();
 const parts = {
   sources,
   telemetry,
   clock: systemClock,
   chance: systemChance,
   mapStack,
-  dynamodb: createDynamoClient(),
+  dynamodb,
+  recordWindow: createWindowRecorder(dynamodb, config, systemClock),
   sqs,
   targets: connectTargets(sqs),
   bodies,

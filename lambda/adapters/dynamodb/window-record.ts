@@ -12,9 +12,9 @@
  * is new; see `mayBeForgotten`. A period that is too long parks an event needlessly, but one that is too short can apply
  * it twice, so every estimate widens the period. Without the item, only the current window counts.
  *
- * The sweep is the only writer. Under a window of 14 days, each run sets `from14` if it is absent, `until14` and
- * `sweptAtMs`. A window that returns keeps its first `from`, so its period includes the time in between. `forever` loses
- * no row, and has no period.
+ * Under a window of 14 days, each run of the sweep sets `from14` if it is absent, `until14` and `sweptAtMs`. A window that
+ * returns keeps its first `from`, so its period includes the time in between. `forever` loses no row, and has no period.
+ * Each function also sets `until14` before it claims an event, so that no window is missed, however briefly it is deployed.
  *
  * Races, and what stops them:
  * - Rows were written while no sweep kept the record, for example while it was failing. The update requires a
@@ -28,14 +28,15 @@
  *
  * The sample's result and `sweptAtMs` are one write, so after a crash or a failed scan the next run samples again.
  *
- * Three gaps remain: a window that no sweep or sample saw, the time before the first sweep, and a twin that occurred
- * after the raise, whose own time is outside the period.
+ * Two gaps remain: a window from before the record existed that no sample saw, and a twin that occurred after the raise,
+ * whose own time is outside the period.
  */
 import { type DynamoDBClient, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { SAMPLED_ATTRIBUTES, WINDOWS_KEY } from '../../contract.ts';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { AGE_MARGIN, type PastWindow } from '../../core/inbox/dedup-window.ts';
 import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
+import type { Clock } from '../../core/ports.ts';
 import { SELF_TEST_SOURCE } from '../../core/self-test.ts';
 import { days, type EpochMs, epochMs } from '../../core/time.ts';
 import { isConditionFailed, translateError } from './translate-error.ts';
@@ -91,6 +92,41 @@ export async function recordWindow(
   } catch (error) {
     throw translateError(error, 'record the dedup window');
   }
+}
+
+/** Readers add `AGE_MARGIN` to a period, so one write covers the claims of this long. */
+const RECORD_EVERY = AGE_MARGIN / 2;
+
+/**
+ * Returns the function that a claim awaits, so that no row is written under an unrecorded window. It rarely sends a request.
+ * It leaves `from` to the sweep, which alone can tell whether there are older rows. Until then, the start counts as unknown.
+ *
+ * The function throws OncehookError if DynamoDB fails.
+ */
+export function createWindowRecorder(
+  client: Pick<DynamoDBClient, 'send'>,
+  { inboxTable, dedupWindowDays }: { readonly inboxTable: string; readonly dedupWindowDays: number | 'forever' },
+  clock: Pick<Clock, 'now'>,
+): () => Promise<void> {
+  let last: { readonly at: EpochMs; readonly written: Promise<unknown> } | undefined;
+  function write(at: EpochMs): Promise<unknown> {
+    const update = {
+      UpdateExpression: `SET until${dedupWindowDays} = :now`,
+      ExpressionAttributeValues: encodeItem({ ':now': at }),
+    };
+    return client
+      .send(new UpdateItemCommand({ TableName: inboxTable, Key: WINDOWS_ITEM_KEY, ...update }))
+      .catch((error: unknown) => {
+        last = undefined;
+        throw translateError(error, 'record the dedup window');
+      });
+  }
+  return async () => {
+    if (dedupWindowDays === 'forever') return;
+    const at = clock.now();
+    if (last === undefined || at - last.at >= RECORD_EVERY) last = { at, written: write(at) };
+    await last.written;
+  };
 }
 
 type WriteKind = 'routine' | 'sampled' | 'unsampled';
