@@ -1,4 +1,5 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { rawJson } from '../../../../lambda/core/encoding/json.ts';
 import { describeJsonError, requireTextFile } from '../../../../lambda/core/encoding/text-file.ts';
 import { isRecord } from '../../../../lambda/core/unknown-value.ts';
 import { oneLine, UserError } from '../../../../lambda/core/user-error.ts';
@@ -11,6 +12,10 @@ export const DEFAULT_SECRETS_FILE = '.oncehook/secrets.json';
 
 const EXPECTED = 'expected JSON such as {"mail": "…"}';
 
+/** An unquoted secret keeps its text, which a JavaScript number would round. */
+const keepNumbers = (key: string, value: unknown, context?: { readonly source: string }): unknown =>
+  typeof value === 'number' && key !== '' && context !== undefined ? rawJson(context.source) : value;
+
 /**
  * Reads the `--secrets` file. A value that is not a string becomes JSON text, as in Secrets Manager.
  *
@@ -19,7 +24,7 @@ const EXPECTED = 'expected JSON such as {"mail": "…"}';
 export function readSecretValues(file: string): Readonly<Record<string, string>> {
   let content: unknown;
   try {
-    content = JSON.parse(requireTextFile('it', readBytes(file)));
+    content = JSON.parse(requireTextFile('it', readBytes(file)), keepNumbers);
   } catch (error) {
     const cause = error instanceof SyntaxError ? `it is ${describeJsonError(error)}; ${EXPECTED}` : oneLine(error);
     throw new UserError(`${file} cannot be read: ${cause}`);

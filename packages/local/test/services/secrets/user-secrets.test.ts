@@ -85,6 +85,8 @@ describe('the secrets that handlers use', () => {
 
     writeFileSync(file, '{"mail": "k1", "db": {"user": "me"}}');
     expect(readSecretValues(file)).toEqual({ mail: 'k1', db: '{"user":"me"}' });
+    writeFileSync(file, '{"pin": 12345678901234567890, "hex": 12e345, "db": {"key": 1.10}}');
+    expect(readSecretValues(file)).toEqual({ pin: '12345678901234567890', hex: '12e345', db: '{"key":1.10}' });
     writeFileSync(file, '{"mail": hush}');
     expect(() => readSecretValues(file)).toThrow(/^(?!.*hush).* cannot be read/);
   });
