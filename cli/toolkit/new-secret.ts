@@ -53,7 +53,9 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
   const problem = describeProblem(format, secret);
   if (problem !== undefined) throw new UserError(`The secret ${problem}. Nothing was changed.`);
   const mistake = isVerbatim ? undefined : describeMistake(format, secret);
-  if (mistake !== undefined) {
-    throw new UserError(`The secret ${mistake}. Nothing was changed. Correct it, or add --verbatim if it is right.`);
-  }
+  if (mistake !== undefined) throw probableMistake(mistake);
 }
+
+/** @param mistake Completes "The secret …". */
+export const probableMistake = (mistake: string): UserError =>
+  new UserError(`The secret ${mistake}. Nothing was changed. Correct it, or add --verbatim if it is right.`);

@@ -105,18 +105,21 @@ describe.each(['set', 'add'])('secret %s with a pasted key', (command) => {
   });
 
   it.each([
-    ['a line with --verbatim', ['--verbatim'], escaped, ''],
-    ['a key after its ID', [], `key-7:${escaped}`, 'contains a PEM key with other text'],
-    ['a key before its ID', [], `${escaped}:key-7`, 'contains a PEM key with other text'],
-    ['a URL-encoded key', [], encodeURIComponent(pem), 'contains a PEM key with other text'],
-    ['a JSON object, which a verifier may parse', [], JSON.stringify({ issuer: 'wise', pem }), 'is a JSON object'],
-  ])('does not change %s', async (_title, flags, stdin, warning) => {
+    ['a key after its ID', `key-7:${escaped}`, 'contains a PEM key with other text'],
+    ['a key before its ID', `${escaped}:key-7`, 'contains a PEM key with other text'],
+    ['a URL-encoded key', encodeURIComponent(pem), 'contains a PEM key with other text'],
+    ['a JSON object, which a verifier may parse', JSON.stringify({ issuer: 'wise', pem }), 'is a JSON object'],
+  ])('stores %s only with --verbatim, and unchanged', async (_title, stdin, cause) => {
     const { run, stored } = anOperatorOf(custom);
 
-    const { code, noted } = await run([command, ...flags], stdin);
+    expect(await run([command], stdin)).toMatchObject({ code: 1, noted: expect.stringContaining(cause) });
+    expect([(await run([command, '--verbatim'], stdin)).code, stored()]).toEqual([0, [stdin]]);
+  });
 
-    expect([code, stored()]).toEqual([0, [stdin]]);
-    expect(noted).toContain(warning);
+  it('does not change a line with --verbatim', async () => {
+    const { run, stored } = anOperatorOf(custom);
+
+    expect([(await run([command, '--verbatim'], escaped)).code, stored()]).toEqual([0, [escaped]]);
   });
 
   it('rejects it as a shared secret', async () => {

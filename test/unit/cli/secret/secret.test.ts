@@ -6,8 +6,8 @@ import { defineSources, forward, stripe } from '../../../../lambda/oncehook.ts';
 import { aSecretStore } from '../../../support/cli/a-secret-store.ts';
 import { anOperator } from '../../../support/cli/an-operator.ts';
 
-const GITHUB_OLD = 'old secret of github, long enough';
-const GITHUB_NEW = 'new secret of github, long enough';
+const GITHUB_OLD = 'old-secret-of-github,-long-enough';
+const GITHUB_NEW = 'new-secret-of-github,-long-enough';
 const NO_PLAIN_LINE = 'The secret contains a line break or another control character. Provide a single line.';
 const BOTH = JSON.stringify({ github: [GITHUB_NEW, GITHUB_OLD], other: 'odd' });
 
@@ -92,10 +92,10 @@ describe('dropping a secret that signed events recently', () => {
 
 describe('a new secret', () => {
   it("replaces all of its source's secrets with set, and leaves other sources unchanged", async () => {
-    const { code, value } = await secret(['set', 'github'], aSecretStore(BOTH), { stdin: 'another secret, long too' });
+    const { code, value } = await secret(['set', 'github'], aSecretStore(BOTH), { stdin: 'another-secret,-long-too' });
 
     expect(code).toBe(0);
-    expect(value).toEqual({ github: ['another secret, long too'], other: 'odd' });
+    expect(value).toEqual({ github: ['another-secret,-long-too'], other: 'odd' });
   });
 
   it('is stored ahead of the existing one with add', async () => {
@@ -172,7 +172,7 @@ describe('a new secret', () => {
   });
 
   it('is rejected by add if the source already has two', async () => {
-    const { code, store, noted } = await secret(['add', 'github'], aSecretStore(BOTH), { stdin: 'a third one, long' });
+    const { code, store, noted } = await secret(['add', 'github'], aSecretStore(BOTH), { stdin: 'a-third-one,-long' });
 
     expect({ code, value: store.value }).toEqual({ code: 1, value: BOTH });
     expect(noted[0]).toMatch(/^oncehook: github already has 2 secrets\. Remove the previous one/);
@@ -493,4 +493,21 @@ describe('the API key for reconciliation', () => {
     expect([code, apiKeys.writes]).toEqual([1, 0]);
     expect(said).toContain('Unknown source');
   });
+});
+
+it.each([
+  ['a comment', 'abcdefgh12345678 # live'],
+  ['JSON', '{"github":"abcdefgh12345678"}'],
+  ['an assignment', 'hook=abcdefgh12345678'],
+  ["a vault's error", 'No value found at secret/data/github'],
+])('secret set keeps the good secret instead of %s, unless --verbatim is given', async (_what, stdin) => {
+  const refused = await secret(['set', 'github'], aSecretStore(BOTH), { stdin });
+  const accepted = await secret(['set', 'github', '--verbatim'], aSecretStore(BOTH), { stdin });
+
+  expect([refused.code, refused.value, refused.noted.at(-1)]).toEqual([
+    1,
+    JSON.parse(BOTH),
+    expect.stringContaining('--verbatim'),
+  ]);
+  expect(accepted.value).toMatchObject({ github: [stdin] });
 });
