@@ -34,11 +34,11 @@ describe('inbox clear', () => {
 
     await scene.operate().run(...clear('--yes', '--by', 'kim'));
     await scene.protocol.process(anEvent(), credit());
-    await scene.operate().run(...clear('--yes'));
+    await scene.operate().run(...clear('--yes', '--reason', 'wrong again'));
 
     expect((await row())?.['history']).toEqual([
       { at: '2026-12-01T00:00:00.000Z', by: 'kim', reason: 'wrong amount', was: 'processed', processedAt },
-      { at: '2026-12-01T00:00:00.000Z', by: 'robin', reason: 'wrong amount', was: 'processed', processedAt },
+      { at: '2026-12-01T00:00:00.000Z', by: 'robin', reason: 'wrong again', was: 'processed', processedAt },
     ]);
   });
 

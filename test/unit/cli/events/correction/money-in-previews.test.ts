@@ -12,7 +12,7 @@ describe('the prompt of a replay by ID', () => {
     h.release('first', { on: { paid: credit(777) } });
     await h.pay('e1');
     h.release('second', { on: { paid: credit(4900) } });
-    await h.run(REPLAY, '--yes');
+    await h.run(REPLAY, '--yes', '--reason', 'first');
     await h.workAll();
     /** Returns what the command had shown when it asked, or at its end if it did not ask. */
     async function shown(terminal: object = {}, ...flags: readonly string[]): Promise<string> {

@@ -60,11 +60,11 @@ describe('a replay by release', () => {
     expect([notes.includes('Steps keep'), notes.includes('new Idempotency-Key')]).toEqual([ofSteps, ofKeys]);
   });
 
-  it('that matches nothing mentions release 0.4.0 only if a replay did not record the release', async () => {
+  it('that matches nothing says so only if a replay did not record the release', async () => {
     const h = await aBadRelease();
     await h.run(`${REPLAY} --yes`);
     await h.workAll();
-    expect((await h.run(REPLAY.replace('bad', 'other'))).notes).not.toContain('0.4.0');
+    expect((await h.run(REPLAY.replace('bad', 'other'))).notes).not.toContain('did not record the release');
 
     for (const id of ['b1', 'b2'])
       await update(h, id, {
@@ -72,7 +72,7 @@ describe('a replay by release', () => {
         ExpressionAttributeNames: { '#history': 'history', '#release': 'release' },
       });
 
-    expect((await h.run(REPLAY)).notes).toContain('0.4.0');
+    expect((await h.run(REPLAY)).notes).toContain('did not record the release');
   });
 });
 
