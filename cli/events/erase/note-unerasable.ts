@@ -13,13 +13,12 @@ interface Erasure {
   readonly events: readonly KnownEvent[];
   /** What selected the events, if the erasure removes it. */
   readonly selector: 'tag' | 'value' | undefined;
-  readonly withInbox: boolean;
   readonly whole: SourceFilter | undefined;
 }
 
 export async function noteUnerasable(
   services: HistoryServices,
-  { events, selector, withInbox, whole }: Erasure,
+  { events, selector, whole }: Erasure,
   terminal: Terminal,
 ): Promise<void> {
   const unselected = [
@@ -32,10 +31,7 @@ export async function noteUnerasable(
       "events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs",
     'history writes that are still queued. If the command warns of any, repeat it later',
   ];
-  const addItNow =
-    selector === undefined ? '' : `. Add it now, because this ${selector} selects nothing after the erasure`;
   const ofSelected = [
-    !withInbox && `results, steps and last errors in inbox rows, unless you add --inbox${addItNow}`,
     (await mayBeInPostgres(services, events)) &&
       "results, messages and keys in PostgreSQL's oncehook_events and oncehook_sequences tables",
     'outbox messages, queue messages and their large bodies',

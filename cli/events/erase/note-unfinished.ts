@@ -1,6 +1,5 @@
 /** Tells an operator what is still unfinished, so that stopping or erasing a customer does not look complete. */
 import { eventOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
-import { originalSource } from '../../../lambda/core/repair.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { plural, printable, shellWord } from '../../base/printable.ts';
@@ -30,9 +29,7 @@ export async function noteUnfinished(
   const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
   const unapplied = events.map(summaryOf).filter(({ status }) => UNFINISHED.includes(status));
   if (unapplied.length > 0) {
-    terminal.note(
-      `Unfinished: ${countOf(unapplied.length)}. Queue messages are not erased, and history can no longer recover them.`,
-    );
+    terminal.note(`Unfinished: ${countOf(unapplied.length)}. Their queue messages and dead letters are not erased.`);
     preview(terminal, unapplied, (event) => line(event.status, nameOf(event)));
   }
   const backfilled = (await findPossiblyBackfilled(services, events)).map(summaryOf);
@@ -53,14 +50,6 @@ export async function noteUnfinished(
     terminal.note(`Unfinished: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, (each) => line(shownStatusOfMessage(each), `${shellWord(each.id)} (${each.topic})`));
   return new Set([...unapplied.map(({ key }) => key), ...messages.map(({ id }) => eventOfMessage(id))]);
-}
-
-/** Ends an erasure by tag or value that left the inbox rows as they were. From now on, only IDs select the events. */
-export function noteInboxLeft(events: readonly KnownEvent[], reason: string, terminal: Terminal): void {
-  terminal.note('The inbox rows keep their results, steps and last errors. To erase those too, run:');
-  const named = events.map(summaryOf).map(({ source, eventId }) => ({ source: originalSource(source), eventId }));
-  for (const command of forEachSource(`events erase --inbox --reason ${shellWord(reason)}`, named))
-    terminal.note(printable(`  ${command}`));
 }
 
 /**

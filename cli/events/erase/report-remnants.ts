@@ -110,7 +110,7 @@ function stepsOfMessage(
     isWaiting && ['Retry', suggest('events retry --messages', source, eventId)],
     isWaiting && ['Discard', suggestErase(key, event, why)],
     isParked && ['Discard', suggest(`dlq discard ${queue} --id ${shellWord(id)} ${why}`)],
-    state !== undefined && ['Erase', suggest(`events erase --inbox ${why}`, OUTBOX_SOURCE, id)],
+    state !== undefined && ['Erase', suggest(`events erase ${why}`, OUTBOX_SOURCE, id)],
     // The event's effects and result can hold the message's payload.
     event?.record !== undefined && ['Erase', suggestErase(key, event, why)],
   ];

@@ -105,11 +105,11 @@ describe('events erase --tenant', () => {
     expect([code, notes]).toEqual([2, expect.stringContaining('Not erased: 2 inbox rows')]);
   });
 
-  it('suggests the IDs of the tagged events, so that the command does not stop the whole tenant', async () => {
+  it('suggests the IDs of the named events, so that the command does not stop the whole tenant', async () => {
     const h = await aTenantLedger();
     await h.postBoth(paid('1001'));
 
-    expect((await h.run(`${ERASE} --tag cus_7 --yes`)).notes).toContain('events erase ledger/acme 1001 --complete ');
+    expect((await h.run(`${ERASE} 1001 --yes`)).notes).toContain('events erase ledger/acme 1001 --complete ');
   });
 
   it('says that a mistyped tenant matches nothing, and names no other tenant', async () => {

@@ -12,6 +12,7 @@ describe.each([
   async function select(stored: readonly string[], ...words: readonly string[]) {
     const m = await anUntaggedMailer();
     for (const id of stored) await m.buy(id, type);
+    await m.consume();
     const { code, printed } = await m.run(command, ...words);
     return [code, ...printed.map((line) => JSON.parse(line).eventId).sort()];
   }
