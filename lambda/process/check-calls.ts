@@ -1,7 +1,9 @@
 /** Stops an attempt that could repeat a step's call which has acted. */
 import { quoting } from '../core/failure-kind.ts';
+import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { firstOpenCall, outlastsKey } from '../core/inbox/open-calls.ts';
-import { toIso } from '../core/time.ts';
+import type { FailureSummary } from '../core/outcome.ts';
+import { type DurationMs, type EpochMs, toIso } from '../core/time.ts';
 import type { Attempt } from './store.ts';
 import type { Stop } from './verdict.ts';
 
@@ -12,10 +14,20 @@ export const lastNoted = ({ claim: { lastError } }: Attempt): string =>
 /** Parks an event or message whose open call may be older than its idempotency key; see `core/inbox/open-calls.ts`. */
 export function checkKeyAge(attempt: Attempt): Stop | undefined {
   const { deps, rule, claim } = attempt;
-  const [step, calledAt] = firstOpenCall(claim.openCalls) ?? [];
-  if (calledAt === undefined || !outlastsKey(rule.retryFor, calledAt, deps.clock.now())) return undefined;
+  const error = oldCallError(claim.openCalls, rule.retryFor, deps.clock.now());
+  return error && { kind: 'park', reason: 'unconfirmed', error, isUncounted: true };
+}
+
+/** Describes the first open call, if it may be older than its idempotency key. */
+export function oldCallError(
+  openCalls: InboxRow['openCalls'],
+  retryFor: DurationMs | undefined,
+  now: EpochMs,
+): FailureSummary | undefined {
+  const [step, calledAt] = firstOpenCall(openCalls) ?? [];
+  if (calledAt === undefined || !outlastsKey(retryFor, calledAt, now)) return undefined;
   const message = `step ${step} may have acted since ${toIso(calledAt)}, and the API may have forgotten its idempotency key. Check the API. If the call acted, finish the work by hand and discard this. Otherwise run dlq redrive --process-unconfirmed, which repeats the call`;
-  return { kind: 'park', reason: 'unconfirmed', error: { name: 'Unconfirmed', message }, isUncounted: true };
+  return { name: 'Unconfirmed', message };
 }
 
 /** Parks an event or message again if one of its steps has thrown `Permanent`, which may stand for a call that acted. */

@@ -55,7 +55,7 @@ describe.each(shapesOf('in-flight'))('work in flight in the shape %s', (shape) =
 
     await shops.pass(12);
     const beforeRedrive = sent();
-    await shops.run('dlq redrive --queue outbox --all --yes');
+    await shops.run('dlq redrive --queue outbox --because operator --yes');
     await shops.pass(6);
 
     expect(beforeRedrive).toEqual(['ledger/globex#held#1']);

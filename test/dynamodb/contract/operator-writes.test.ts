@@ -33,6 +33,19 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     expect((await inbox.read(key))?.row.lastRedrive).toEqual({ hash: 'hash', sparesUpTo: T0 + 1, isCurrent: true });
   });
 
+  it('marks open calls as unconfirmed only on the row as it was read', async () => {
+    const { store, inbox } = await make();
+    const read = async () => (await inbox.read(anEvent().key))?.row ?? expect.fail();
+    await store.putClaim(wanted('token-1'));
+    const claimed = await read();
+    await store.park(heldBy('token-1'), T0, error, FAILED_ONCE);
+    const parked = await read();
+
+    for (const stale of [claimed, { ...parked, claimToken: 'older' }])
+      expect(await inbox.noteUnconfirmed(stale, error)).toBe(false);
+    expect([await inbox.noteUnconfirmed(parked, error), (await read()).unconfirmed?.name]).toEqual([true, error.name]);
+  });
+
   it('keeps a spare dead letter that another redrive noted after this one read the row', async () => {
     const { store, inbox } = await make();
     const seen = { key: anEvent().key, claimToken: 'token-1' };

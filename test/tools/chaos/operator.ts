@@ -21,6 +21,7 @@ export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal:
           readWindows: async () => [],
           messages: undefined as never,
           noteRedrive: undefined as never,
+          noteUnconfirmed: undefined as never,
           noteSpare: async () => false,
         },
         clock: { now: () => epochMs(Date.now()) },

@@ -78,7 +78,7 @@ it('a topic that is stopped with RetryLater and parked resumes at its rate, with
   expect([crm.copied, inQueue('outboxDlq').toSorted()]).toEqual([['ledger#a#1'], ['ledger#b#1', 'ledger#c#1']]);
 
   crm.error = undefined;
-  await run('dlq redrive --queue outbox --type crm --yes');
+  await run('dlq redrive --queue outbox --type crm --because operator');
   await pass(9);
   expect(crm.copied.length).toBeLessThanOrEqual(2);
   await pass(40);

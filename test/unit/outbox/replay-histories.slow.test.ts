@@ -48,7 +48,7 @@ it.each(SEEDS)('seed %i reuses no step of a discarded payload, and its message c
     discard: () => discard(DISCARD),
     stop: () => discard(`${DISCARD} --stop-replays`),
     park: () => run(PARK),
-    redrive: () => run('dlq redrive --queue outbox --all'),
+    redrive: () => run('dlq redrive --queue outbox --id a1'),
     work: () => m.workAll(),
     consume: () => m.pass(6),
     'change the error': () => {

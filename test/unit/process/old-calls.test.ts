@@ -81,6 +81,20 @@ describe.each(['event', 'message'] as const)("the %s's keyed call whose response
     expect((await p.row()).lastError.message).toMatch(/step pay.*--process-unconfirmed/);
   });
 
+  it('is skipped by a redrive at hour 30, and made again by the first one with --process-unconfirmed', async () => {
+    const p = await aPayout(kind);
+    await p.start();
+    await p.passHours(30);
+    p.api.isUp = true;
+
+    const skipped = await p.redrive();
+    expect([skipped.code, skipped.notes]).toEqual([2, expect.stringContaining('--process-unconfirmed')]);
+
+    const forced = await p.redrive(' --process-unconfirmed');
+    await p.passHours(1);
+    expect([forced.code, p.api.payouts, (await p.row()).status]).toEqual([0, 2, 'processed']);
+  });
+
   it('is made again only by a redrive with --process-unconfirmed', async () => {
     const p = await aPayout(kind);
     await p.start();

@@ -149,7 +149,7 @@ describe('a held message', () => {
       }),
     );
 
-    expect(await dlq('redrive --all')).toMatchObject({
+    expect(await dlq('redrive --because operator')).toMatchObject({
       code: 2,
       notes: expect.stringContaining('1 skipped as just parked'),
     });
@@ -178,7 +178,7 @@ describe('a held message', () => {
     put(DLQ);
     expect((await dlq('list --json')).printed).toHaveLength(1);
 
-    await dlq('redrive --all');
+    await dlq(`redrive --id ${ID}`);
     await round();
 
     expect(mail.sent).toBe(1);
@@ -186,7 +186,7 @@ describe('a held message', () => {
 
   it.each([
     ['list', 0, 'Listed 1 message.'],
-    ['redrive --all', 2, '1 skipped as just parked'],
+    ['redrive --because operator', 2, '1 skipped as just parked'],
     [DISCARD, 0, 'has just got a dead letter'],
   ])('is not missed by dlq %s if the consumer parks it after the DLQ was read', async (line, exit, note) => {
     const { dlq, round, stage, state } = await aHeldReceipt();
@@ -253,7 +253,7 @@ describe('the discard of a parked message', () => {
 
   it('stops a waiting redrive', async () => {
     const { dlq, round, mail, put } = await aParkedReceipt();
-    await dlq('redrive --all');
+    await dlq('redrive --because operator');
     put(DLQ);
 
     await dlq(DISCARD);
@@ -275,7 +275,7 @@ describe('the discard of a parked message', () => {
 });
 
 it.each([
-  ['redrive', 'failed'],
+  ['redrive --because operator', 'failed'],
   ['discard --reason test --yes', 'discarded'],
 ])("%s --tenant acts on one tenant's held message, even if its ID is too long for another key", async (verb, state) => {
   const receipt = await aReceipt();

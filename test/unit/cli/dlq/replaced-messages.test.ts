@@ -30,7 +30,7 @@ describe('a redrive', () => {
     await replayTo(to);
     api.recover();
 
-    const { code } = await run(REDRIVE);
+    const { code } = await run(`${REDRIVE} --because operator`);
     await pass(10);
 
     expect([code, api.mailed]).toEqual([exitCode, mailed]);
@@ -43,7 +43,7 @@ describe('a redrive', () => {
     await run(PARK);
     api.recover();
 
-    await run(REDRIVE);
+    await run(`${REDRIVE} --because operator`);
     await pass(1);
 
     expect(api.mailed).toEqual(['right']);

@@ -81,7 +81,7 @@ describe("a repair's own time", () => {
     const { printed } = await h.run(`events park --source ${REPAIRS} --last 5m --reason wrong --yes`);
     h.clock.advance(hours(1));
     await h.workAll();
-    await h.run('dlq redrive --all --yes');
+    await h.run('dlq redrive --because operator --yes');
 
     expect(printed).toHaveLength(2);
     expect(await h.json(`events list --source ${REPAIRS}`)).toMatchObject(

@@ -50,7 +50,7 @@ describe('events repair --stop', () => {
   it.each([
     ['its scheduled retry', 'events list'],
     ['events retry', 'events retry --all --yes'],
-    ['a redrive with an override', 'dlq redrive --all --process-expired --yes'],
+    ['a redrive with an override', 'dlq redrive --because operator --process-expired --yes'],
   ])('also stops %s', async (_name, line) => {
     const h = await aBadRelease({ repairs: { tenfold: { paid: () => Promise.reject(new Error('down')) } } });
     await h.run(REPAIR);

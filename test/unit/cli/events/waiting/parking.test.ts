@@ -32,7 +32,7 @@ describe('events park', () => {
     await stack.fail(['e1']);
     await stack.run(PARK);
     await stack.drain();
-    await stack.run('dlq redrive --all');
+    await stack.run('dlq redrive --because operator');
     await stack.workAll();
 
     await stack.run(PARK);
@@ -58,7 +58,7 @@ describe('events park', () => {
     await stack.run(PARK);
     stack.route.error = undefined;
 
-    await (how === 'a redrive' ? stack.run('dlq redrive --all') : stack.fail(['e1']));
+    await (how === 'a redrive' ? stack.run('dlq redrive --because operator') : stack.fail(['e1']));
     await stack.drain();
 
     expect(await stack.applied()).toEqual({ e1: 1 });

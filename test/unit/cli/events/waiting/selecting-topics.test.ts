@@ -52,7 +52,7 @@ it('parks and redrives a message that waits for a slot', async () => {
   expect(await ids('park --topic mail')).toEqual(['ledger#b#2']);
   await pass(6);
   expect(inQueue('outboxDlq')).toEqual(['ledger#b#2']);
-  await run('dlq redrive --queue outbox --type mail --yes');
+  await run('dlq redrive --queue outbox --type mail --because operator');
   await pass(6);
   expect(ran).toEqual(['ledger#a#2']);
   await pass(40);

@@ -165,6 +165,7 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
     replay: () => replay(addressOf(last())),
     correct: () => replay(`correction-${emitted.length}@example.com`),
     'redrive all': () => redrive('--all'),
+    'redrive by ID': () => redrive('--id a1'),
     'redrive one': () => redrive('--all --max 1'),
     'redrive by reason': () => redrive(`--because ${reasonAt(0)}`),
     'discard by first reason': () => discard(`--because ${reasonAt(0)}`, reasonAt(0)),
@@ -191,7 +192,7 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
   for (let round = 0; round < 3 && api.mailed.length === 0; round += 1) {
     await consume(...UNTIL_EMPTY);
     clock.advance(60_000);
-    await redrive('--all');
+    await redrive('--id a1');
     await consume(...UNTIL_EMPTY);
   }
   for (const to of api.mailed) if (discardedSteps.has(to)) violations.push(`${to} was mailed after its discard`);

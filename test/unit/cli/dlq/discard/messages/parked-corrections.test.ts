@@ -44,7 +44,7 @@ it.each([
 });
 
 const DISCARD_WRONG = 'dlq discard --queue outbox --because operator --reason wrong --yes';
-const REDRIVE = 'dlq redrive --queue outbox --all';
+const REDRIVE = 'dlq redrive --queue outbox --id a1';
 
 it.each([
   [DISCARD_WRONG, REDRIVE],
