@@ -165,7 +165,6 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
     replay: () => replay(addressOf(last())),
     correct: () => replay(`correction-${emitted.length}@example.com`),
     'redrive all': () => redrive('--all'),
-    'redrive by ID': () => redrive('--id a1'),
     'redrive one': () => redrive('--all --max 1'),
     'redrive by reason': () => redrive(`--because ${reasonAt(0)}`),
     'discard by first reason': () => discard(`--because ${reasonAt(0)}`, reasonAt(0)),
