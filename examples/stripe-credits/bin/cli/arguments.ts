@@ -30,6 +30,7 @@ interface Arguments {
   readonly given: Readonly<Record<string, string>>;
   readonly stack: string | undefined;
   readonly yes: boolean;
+  readonly asIs: boolean;
 }
 
 /** Refuses an unset shell variable, and an option's second value, which would silently replace the first. */
@@ -51,6 +52,7 @@ export function readArguments(args: string[], env: NodeJS.ProcessEnv): Arguments
   const program = new Command('npm run ledger --')
     .option('--stack <name>', 'Use this deployed ledger, instead of the one of npm start.', oneValue)
     .option('--yes', 'Change the ledger. Without it, grant, move and import only show a preview.')
+    .option('--as-is', 'Let prepare and import accept an account that looks like a total, a repeat or a rounded ID.')
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({ outputError: () => {} })
     .exitOverride(({ code, exitCode, message }) => {
@@ -69,10 +71,14 @@ export function readArguments(args: string[], env: NodeJS.ProcessEnv): Arguments
     if (taken !== undefined) throw new Error(takenByNpm(taken));
     task = command;
   });
-  const { stack, yes = false } = program.parse(args.length === 0 ? ['--help'] : args, { from: 'user' }).opts();
+  const {
+    stack,
+    yes = false,
+    asIs = false,
+  } = program.parse(args.length === 0 ? ['--help'] : args, { from: 'user' }).opts();
   const [subject] = task.args;
   if (!subject) throw new Error(`The argument of ${task.name()} is empty.`);
   // An .npmrc can also set this, so it neither confirms a change nor stops a preview.
   if (!yes && env['npm_config_yes']) console.error(takenByNpm('yes'));
-  return { task: task.name(), subject, given: task.opts(), stack, yes };
+  return { task: task.name(), subject, given: task.opts(), stack, yes, asIs };
 }
