@@ -117,7 +117,7 @@ describe('events export', () => {
       await h.run('events list --json'),
     ];
 
-    expect([...h.files.keys()]).toEqual([expect.stringMatching(/^shop-[\w-]+\.json$/)]);
+    expect([...h.files.keys()]).toEqual([expect.stringMatching(/^\.oncehook\/shop-[\w-]+\.json$/)]);
     expect(readFixture([...h.files.values()][0])).toMatchObject({ eventId: id, body: Buffer.from(body) });
     expect(JSON.stringify(outputs)).not.toMatch(/[\u009b\u202e]/);
   });

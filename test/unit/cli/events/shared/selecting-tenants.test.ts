@@ -247,10 +247,10 @@ it("exports each tenant's event to a file of its own, which names the tenant", a
   await h.run('events export 1001 --tenant acme2');
 
   expect([...h.files].map(([name, bytes]) => [name, JSON.parse(Buffer.from(bytes).toString())])).toMatchObject([
-    ['ledger-acme-1001.json', { source: 'ledger', tenant: 'acme' }],
-    ['ledger-acme2-1001.json', { source: 'ledger', tenant: 'acme2' }],
+    ['.oncehook/ledger-acme-1001.json', { source: 'ledger', tenant: 'acme' }],
+    ['.oncehook/ledger-acme2-1001.json', { source: 'ledger', tenant: 'acme2' }],
   ]);
-  expect(notes).toContain('send ledger --tenant NAME --file ledger-acme-1001.json');
+  expect(notes).toContain('send ledger --tenant NAME --file .oncehook/ledger-acme-1001.json');
 });
 
 it("counts the waiting events of a source's tenants together", async () => {
