@@ -75,17 +75,20 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
   return Object.assign(retries.during(handleRequest), {
     async makeReady() {
       const all = [...sources.values()];
-      const warmUpRead = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });
+      const read = () =>
+        dynamodb.send(new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } }));
+      const isInline = all.some(({ process }) => process === 'inline');
+      // With history, a new event needs two connections at once. The window's record opens one of them.
+      const recordWindow = isInline && config.dedupWindowDays !== 'forever' ? parts.recordWindow : undefined;
+      const warmUpRequests = [recordWindow ?? read, ...(history === undefined ? [] : [read])];
       const warmUp = Promise.allSettled([
         ...all
           .filter(({ findTenant }) => findTenant === undefined)
           .slice(0, 1)
           .map(({ name }) => secrets.secretsOf(name, 'start')),
-        ...(all.some(({ process, findTenant }) => process === 'inline' || findTenant !== undefined)
-          ? // With history, a new event needs two connections at once.
-            Array.from({ length: history === undefined ? 1 : 2 }, () => dynamodb.send(warmUpRead))
+        ...(isInline || all.some(({ findTenant }) => findTenant !== undefined)
+          ? warmUpRequests.map((send) => send())
           : []),
-        ...(all.some(({ process }) => process === 'inline') ? [parts.recordWindow?.()] : []),
       ]);
       await withTimeout(warmUp, WARM_UP_TIMEOUT).catch(() => telemetry.warn('warm-up timed out', {}));
     },
