@@ -52,7 +52,7 @@ beforeAll(async () => {
   aws = await startTestAws({
     entry: join(folder, 'webhooks.ts'),
     schedules: false,
-    context: { workTimeoutSeconds: '20' },
+    context: { history: 'false', workTimeoutSeconds: '20' },
   });
   const access = { region: aws.region, credentials: { ...aws.credentials } };
   tables = DynamoDBDocumentClient.from(new DynamoDBClient({ ...access, endpoint: aws.endpoints.dynamodb }));

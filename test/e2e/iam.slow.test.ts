@@ -88,7 +88,8 @@ beforeAll(async () => {
     // Limit concurrent cold starts, which are CPU-bound.
     pool: { maxInstances: 2 },
     // The tests kill workers during an event, possibly twice, and that must not exhaust the event's attempts.
-    context: { workTimeoutSeconds: '5', maxAttempts: '4', retryAfterSeconds: '1', joinMs: '0' },
+    // A denied history request fails no delivery. `self-test.slow.test.ts` covers those permissions.
+    context: { history: 'false', workTimeoutSeconds: '5', maxAttempts: '4', retryAfterSeconds: '1', joinMs: '0' },
   });
   const { endpoints, region, credentials } = aws;
   provider.webhookUrl = aws.webhookUrl('asked');

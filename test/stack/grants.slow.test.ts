@@ -1,7 +1,7 @@
 import type { Template } from 'aws-cdk-lib/assertions';
 import { TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { describe, expect, it } from 'vitest';
-import { aStack, type StackOptions } from '../support/stack/a-stack.ts';
+import { aStack, CORE, type StackOptions } from '../support/stack/a-stack.ts';
 import { resourcesOf, resourcesOfType } from '../support/stack/template.ts';
 import { asList, grantsOf, nameOf, type Policy, type Statement } from './policy-statements.ts';
 
@@ -19,7 +19,12 @@ const statementsOf = (template: Template, role = /^/): readonly Statement[] =>
   });
 
 const grantsTo = (role: RegExp, options: StackOptions = {}): readonly string[] =>
-  grantsOf(statementsOf(aStack({ tables: () => ({}), ...options }).template, role)).toSorted();
+  grantsOf(
+    statementsOf(
+      aStack({ tables: () => ({}), ...options, context: { ...CORE.context, ...options.context } }).template,
+      role,
+    ),
+  ).toSorted();
 
 describe("the receive function's permissions", () => {
   it('are exactly the expected list', () => {
@@ -209,7 +214,7 @@ describe('every role', () => {
 });
 
 /** Object keys are content hashes, which are not known in advance, so this wildcard is allowed. */
-const OBJECTS = 'RetriesQueuesBodiesBucket83F77531.Arn/*';
+const OBJECTS = /^(RetriesQueuesBodies|History)Bucket\w+\.Arn(\/\*)+$/;
 
 const INDEXES = 'AccountsBE8A900E.Arn/index/*';
 
@@ -226,7 +231,7 @@ describe('the roles', () => {
       ]);
 
       expect(granted.length).toBeGreaterThan(0);
-      expect(granted.filter((text) => text.includes('*') && text !== OBJECTS && text !== INDEXES)).toEqual([]);
+      expect(granted.filter((text) => text.includes('*') && !OBJECTS.test(text) && text !== INDEXES)).toEqual([]);
     },
   );
 

@@ -109,7 +109,7 @@ describe('a package', () => {
       Parameters: { AssetBucket: expect.anything(), PackageTemplate: expect.objectContaining({ Default: 'unknown' }) },
       Outputs: { ...expected.Outputs, PackageTemplate: expect.objectContaining({ Value: { Ref: 'PackageTemplate' } }) },
     });
-    expect(noted).toEqual([expect.stringMatching(/^note: Shop\/Hooks.*alarms/)]);
+    expect(noted).toEqual([expect.stringMatching(/^warning: Shop\/Hooks.*alarms notify nobody/)]);
   });
 
   it('names every file but the manifest by its content, and lists them all', async () => {
@@ -356,7 +356,7 @@ describe('oncehook package warns about', () => {
   async function warningsOf(stack: Stack): Promise<readonly string[]> {
     const { code, noted } = await pack(stack);
     expect(code).toBe(0);
-    return noted.filter((line) => !line.startsWith('note: '));
+    return noted.filter((line) => !line.includes('The alarms notify nobody'));
   }
 
   it('nesting a receiver whose ID is Default', async () => {

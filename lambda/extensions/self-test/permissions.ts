@@ -106,7 +106,7 @@ function probesOf(host: Host, actionsOf: TableActions): readonly Probe[] {
     ...onTable(config.inboxTable, READ_WRITE),
     ...onTable(config.outboxTable, ['PutItem']),
     ...onTable(config.sequencesTable, ['GetItem', 'UpdateItem'], SEQUENCES.partitionKey),
-    ...onTable(history?.table, READ_WRITE),
+    ...onTable(history?.table, [...READ_WRITE, 'BatchGetItem']),
     // The probes use a key attribute that no item in the user's tables has, so they cannot match one.
     ...Object.entries(config.tables ?? {}).flatMap(([key, name]) =>
       onTable(name, actionsOf[key] ?? [], 'oncehookProbe'),

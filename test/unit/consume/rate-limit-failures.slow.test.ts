@@ -91,10 +91,7 @@ it('keeps the reason of RetryLater during a wait', async () => {
   expect((await c.row('a')).lastError.message).toContain('quota used up');
 });
 
-it.each([
-  [1, 'failed'],
-  [5, 'parked'],
-])('keeps the note of timeout %i', async (attempts, status) => {
+it.each([1, 5])('keeps the note of timeout %i', async (attempts) => {
   const c = await limited(hours(1), () => Promise.reject(new Error('503')));
   c.put('a');
   await c.round();
@@ -108,7 +105,10 @@ it.each([
   await c.stage.put('inbox', { ...row, status: 'claimed', leaseUntilMs: T0, attempts, failures: 0, lastError });
   await c.runFor(300_000);
 
-  expect(await c.row('a')).toMatchObject({ status, lastError: { message: expect.stringContaining('in step pay') } });
+  expect(await c.row('a')).toMatchObject({
+    status: 'failed',
+    lastError: { message: expect.stringContaining('in step pay') },
+  });
 });
 
 it('shows a failing topic beside a backlog, which can be parked without history', async () => {

@@ -43,16 +43,20 @@ describe.each(PLACES)('a call that hangs (%s)', (place) => {
     expect(await h.unfinished()).toMatchObject({ status: 'parked', lastError: { name: 'AttemptTimedOut' } });
   });
 
-  it('is parked as crashes after maxAttempts without retryFor, and the error says where it waited', async () => {
-    const h = await aHangingApi(place, { retries: {} });
-    await h.start();
+  // `maxAttempts` does not limit the consumer, which always has a retry period.
+  it.skipIf(place === 'message')(
+    'is parked as crashes after maxAttempts without retryFor, and the error says where it waited',
+    async () => {
+      const h = await aHangingApi(place, { retries: {} });
+      await h.start();
 
-    await h.pass(hours(2));
+      await h.pass(hours(2));
 
-    const message = expect.stringContaining(WAITS[place] ?? 'in step charge-card');
-    expect([h.api.calls.length, h.reasons()]).toEqual([5, ['crashes']]);
-    expect(await h.unfinished()).toMatchObject({ lastError: { name: 'Crashed', message } });
-  });
+      const message = expect.stringContaining(WAITS[place] ?? 'in step charge-card');
+      expect([h.api.calls.length, h.reasons()]).toEqual([5, ['crashes']]);
+      expect(await h.unfinished()).toMatchObject({ lastError: { name: 'Crashed', message } });
+    },
+  );
 
   it('excuses no later crash', async () => {
     const h = await aHangingApi(place);

@@ -108,11 +108,10 @@ describe.each(['handler', 'consumer', 'SQL handler', 'SQL consumer'])('a %s that
     expect(await drain()).toEqual({ parked: ['permanent'], hours: 0 });
   });
 
-  it('is parked after five attempts without retryFor', async () => {
-    const { receiver, drain } = await sendDuringOutage(undefined);
+  it('is parked after 20 hours without retryFor', async () => {
+    const { drain } = await sendDuringOutage(undefined);
 
-    expect((await drain()).parked).toEqual(['max-attempts']);
-    expect(receiver.outcomes.filter(({ error }) => error !== undefined)).toHaveLength(5);
+    expect(await drain()).toEqual({ parked: ['retry-period-ended'], hours: expect.closeTo(20) });
   });
 
   if (kind.endsWith('consumer')) {

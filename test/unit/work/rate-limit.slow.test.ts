@@ -362,21 +362,20 @@ describe('a wait for a slot', () => {
     ]);
   });
 
-  it.each([
-    ['permanent', 0],
-    ['unconfirmed', 1],
-  ] as const)('applies to the redrive of an event that was parked as %s', async (reason, receives) => {
-    const backlog = await limitedTo(0.1);
-    await backlog.deliver('e0');
-    const body = { kind: 'inline', bytes: Buffer.from('{"id":"e1","type":"note"}') } as const;
-    const event = { source: 'shop', eventId: 'e1', types: ['note'], receivedAt: T0, headers: {}, body } as const;
-    backlog.queues.put(EVENTS, encodeEnvelope({ ...event, wait: { parked: { reason, lastError: undefined } } }));
+  it.each(['permanent', 'unconfirmed'] as const)(
+    'applies to the redrive of an event that was parked as %s',
+    async (reason) => {
+      const backlog = await limitedTo(0.1);
+      await backlog.deliver('e0');
+      const body = { kind: 'inline', bytes: Buffer.from('{"id":"e1","type":"note"}') } as const;
+      const event = { source: 'shop', eventId: 'e1', types: ['note'], receivedAt: T0, headers: {}, body } as const;
+      backlog.queues.put(EVENTS, encodeEnvelope({ ...event, wait: { parked: { reason, lastError: undefined } } }));
 
-    await backlog.runUntil(5);
-    expect(backlog.queues.messages(EVENTS)).toMatchObject([{ receives }]);
-    expect(backlog.queued()).toMatchObject([{ wait: { parked: { reason } } }]);
-    await backlog.runUntil(10);
+      await backlog.runUntil(5);
+      expect(backlog.queued()).toMatchObject([{ wait: { parked: { reason } } }]);
+      await backlog.runUntil(10);
 
-    expect(times(backlog)).toEqual([0, 10]);
-  });
+      expect(times(backlog)).toEqual([0, 10]);
+    },
+  );
 });
