@@ -1,6 +1,7 @@
 /** Applies `--set path=value` to a body. */
 
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { exceededJsonLimit } from '../../lambda/core/encoding/json-limits.ts';
 import { isRecord } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
@@ -17,6 +18,8 @@ export interface ChangedBody {
 /** @throws UserError if an assignment is malformed or does not fit the body. */
 export function setFields(body: Uint8Array, assignments: readonly string[], isForm: boolean): ChangedBody {
   if (assignments.length === 0) return { body, notes: [] };
+  const exceeded = [body, ...assignments].map((each) => exceededJsonLimit(Buffer.from(each))).find(Boolean);
+  if (exceeded !== undefined) throw new UserError(`The body has ${exceeded}, which the receiver refuses.`);
   const json = jsonBody(body);
   const content = Buffer.from(body).toString();
   const form = json === undefined && isForm && !looksLikeJson(content) ? new URLSearchParams(content) : undefined;

@@ -1,0 +1,28 @@
+/** The limits on a new JSON body. They are checked before it is parsed, and do not apply to stored bodies. */
+
+/** Recursive code, such as `JSON.stringify` or a schema, overflows the stack at a few thousand levels. */
+export const MAX_JSON_LEVELS = 500;
+
+/** Each object takes about 300 bytes of memory with its copies, so a full body of empty ones would exceed 512 MB. */
+const MAX_JSON_CONTAINERS = 250_000;
+
+const [QUOTE, BACKSLASH] = [0x22, 0x5c];
+/** Setting this bit turns a square bracket into a curly one. */
+const CURLY = 0x20;
+const [OPENING, CLOSING] = [0x7b, 0x7d];
+
+/** @returns the words that complete "The body has …", or `undefined` if it is within the limits. */
+export function exceededJsonLimit(bytes: Uint8Array): string | undefined {
+  let [levels, containers] = [0, 0];
+  for (let at = 0; at < bytes.length; at += 1) {
+    const byte = bytes[at] ?? 0;
+    if (byte === QUOTE) {
+      for (at += 1; at < bytes.length && bytes[at] !== QUOTE; at += 1) if (bytes[at] === BACKSLASH) at += 1;
+    } else if ((byte | CURLY) === CLOSING) levels -= 1;
+    else if ((byte | CURLY) === OPENING) {
+      if (++levels > MAX_JSON_LEVELS) return `more than ${MAX_JSON_LEVELS} levels of nesting`;
+      if (++containers > MAX_JSON_CONTAINERS) return `more than ${MAX_JSON_CONTAINERS} objects and arrays`;
+    }
+  }
+  return undefined;
+}

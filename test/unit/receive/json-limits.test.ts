@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { setFields } from '../../../cli/send/set-fields.ts';
+import { hmac } from '../../../lambda/oncehook.ts';
+import { receiverOf } from './a-source.ts';
+
+const preset = (body: 'json' | 'text' = 'json') =>
+  hmac({ header: 'x-signature', id: 'body-hash', redelivers: false, body });
+const nested = (levels: number): string => `{"a":${'['.repeat(levels - 1)}${']'.repeat(levels - 1)}}`;
+const objects = (count: number): string => `{"a":[${'{},'.repeat(count - 2)}12345678901234567890]}`;
+
+it.each([
+  ['500 levels', nested(500), 200],
+  ['501 levels', nested(501), 413],
+  ['100,000 levels', nested(100_000), 413],
+  ['250,000 objects and arrays', objects(250_000), 200],
+  ['250,001 objects and arrays', objects(250_001), 413],
+  ['brackets in a string, after an escaped quote', JSON.stringify({ a: `"${'['.repeat(2000)}` }), 200],
+  ['deep nesting after a string that ends in a backslash', `{"b":"\\\\",${nested(501).slice(1)}`, 413],
+])('a JSON body with %s is judged by the limits', async (_what, body, status) => {
+  const { deliver, handled } = await receiverOf(preset());
+
+  expect([(await deliver(body)).statusCode, handled.length]).toEqual([status, status === 200 ? 1 : 0]);
+});
+
+it('a text body can have any number of brackets', async () => {
+  const { deliver } = await receiverOf(preset('text'));
+
+  expect(await deliver(nested(501))).toMatchObject({ statusCode: 200 });
+});
+
+it('send --set names the nesting limit, for the body and for the value', () => {
+  expect(setFields(Buffer.from(nested(500)), ['b=1'], false).body).toHaveLength(nested(500).length + 6);
+  expect(() => setFields(Buffer.from(nested(100_000)), ['b=1'], false)).toThrow('more than 500 levels');
+  expect(() => setFields(Buffer.from('{}'), [`b=${nested(50_000)}`], false)).toThrow('more than 500 levels');
+});
