@@ -50,6 +50,7 @@ export function github<Event extends NamedPayload = never>(
     controlTypes: ['ping', 'meta'],
     forwardedControlTypes: ['meta'],
     retryHorizonHours: 72,
+    limitsResends: true,
     redelivers: false,
   });
 }

@@ -9,10 +9,16 @@ import { fingerprintAt } from '../providers/engine/fingerprint.ts';
 import { ID_RULE } from '../upgrade/event-ids.ts';
 
 /**
- * Adds the event's fingerprint, unless its ID is a hash or the source's own choice. A queued event's is computed again,
- * because a message cannot keep it through code that compares no fingerprints.
+ * Adds what the inbox needs to recognize a later delivery of the event. For a queued event it is computed again, because a
+ * message cannot keep it through code that does not know it.
  */
-export function withFingerprint({ provider, id }: Source, event: InboundEvent): InboundEvent {
+export function withTraits(source: Source, event: InboundEvent): InboundEvent {
+  const isUndated = event.occurredAt === undefined && source.provider.limitsResends !== true;
+  return withFingerprint(source, isUndated ? { ...event, isUndated } : event);
+}
+
+/** An event gets no fingerprint if its ID is a hash or the source's own choice. */
+function withFingerprint({ provider, id }: Source, event: InboundEvent): InboundEvent {
   const { eventId, headers, body } = event;
   if (isBodyEventId(eventId)) return event;
   if (id !== undefined && inboxEventId(idAt(provider, headers, body) ?? '') !== eventId) return event;

@@ -9,6 +9,7 @@ import {
   plus,
   toEpochSeconds,
 } from '../time.ts';
+import { isBodyEventId } from './inbox-key.ts';
 
 /** How long a finished event is deduplicated. */
 export type DedupWindow = DurationMs | 'forever';
@@ -25,6 +26,13 @@ export const AGE_MARGIN = hours(1);
 /** The TTL of a row that is written at `at`, or `undefined` if rows never expire. */
 export const expiryOf = (at: EpochMs, window: DedupWindow): EpochSeconds | undefined =>
   window === 'forever' ? undefined : toEpochSeconds(plus(at, window));
+
+/**
+ * Whether the event's finished row never expires, because nothing else would show that a late resend is old. An event that is
+ * identified by its body keeps the window, because an equal body next month is a new event.
+ */
+export const keepsRow = ({ isUndated, eventId }: InboundEvent): boolean =>
+  isUndated === true && !isBodyEventId(eventId);
 
 /** A dedup window, and when it was first and last in force. See `adapters/dynamodb/window-record.ts`. */
 export interface PastWindow {

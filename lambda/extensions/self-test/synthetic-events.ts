@@ -183,7 +183,10 @@ function sourcesOf(process: Source['process'], TableName: string): Sources {
     requeued: digest,
     large: digest,
   };
-  const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
+  const provider = {
+    ...hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true }),
+    limitsResends: true,
+  };
   const defined = defineSources({ doctor: { provider, on, process, legacyIds: false } });
   return new Map([...defined.values()].map((source) => [SELF_TEST_SOURCE, { ...source, name: SELF_TEST_SOURCE }]));
 }

@@ -55,7 +55,7 @@ export interface HmacOptions extends GenericOptions {
    * @default false
    */
   readonly uniqueIds?: boolean;
-  /** Where the event's own time is. Without it, an event's age counts from its first delivery. */
+  /** Where the event's own time is. Without it, the inbox never forgets an event that has an ID. */
   readonly eventTime?: { readonly from: LocationText; readonly unit: 's' | 'ms' | 'iso8601' };
   /** The array of events in a batch; `$` is the body itself. Other paths are then relative to each entry. */
   readonly batch?: '$' | `$.${string}`;

@@ -50,7 +50,7 @@ export async function aCheckout(consumer: Consumer, options?: { readonly effects
     deployHandler(release: string, handler: Handler | undefined, repair: Handler = sendReceipt): void {
       const repairs = { 'send-receipt': { [TYPE]: sendReceipt }, tenfold: { [TYPE]: repair } };
       const on = { 'customer.created': async () => {}, ...(handler && { [TYPE]: handler }) };
-      m.deploySources(defineSources({ stripe: { provider: stripe(), on, repairs } }));
+      m.deploySources(defineSources({ stripe: { provider: { ...stripe(), limitsResends: true }, on, repairs } }));
       m.release(release);
     },
     async buy(...ids: readonly string[]): Promise<void> {

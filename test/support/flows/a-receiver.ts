@@ -1,5 +1,5 @@
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
-import { github, type Handler, hmac, standardWebhooks, stripe } from '../../../lambda/oncehook.ts';
+import { github, type Handler, type HmacOptions, hmac, standardWebhooks, stripe } from '../../../lambda/oncehook.ts';
 import { sdkError } from '../protocol.ts';
 import { createReceiver } from '../receiver.ts';
 
@@ -35,6 +35,12 @@ export const SHOP = {
   type: '$.type',
   redelivers: true,
 } as const;
+
+/** That provider's preset. Its inbox rows expire and keep their results, as those of events with a time do. */
+export const shopPreset = (options: Partial<HmacOptions> = {}) => ({
+  ...hmac({ ...SHOP, ...options }),
+  limitsResends: true,
+});
 
 const sources = defineSources({
   stripe: { provider: stripe(), on: { 'invoice.paid': note } },

@@ -3,12 +3,11 @@ import {
   defineSources,
   type Handler,
   type HandlerOptions,
-  hmac,
   type Source,
   type SourceDefinition,
 } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../config.ts';
-import { SHOP } from '../flows/a-receiver.ts';
+import { shopPreset } from '../flows/a-receiver.ts';
 import { createTestSystem } from './test-system.ts';
 
 /** Adds `amount` to the account that is named after the event. */
@@ -26,7 +25,7 @@ type Definition = Partial<SourceDefinition<Readonly<Record<string, unknown>>>>;
 export async function aLedger(options: Parameters<typeof createTestSystem>[0] = {}) {
   const tags = ({ body }: { readonly body: unknown }): string[] => [Object(body).customer];
   const define = (definition: Definition, handlerOptions?: HandlerOptions) =>
-    defineSources({ ledger: { provider: hmac(SHOP), on: { paid: credit(1) }, tags, ...definition } }, handlerOptions);
+    defineSources({ ledger: { provider: shopPreset(), on: { paid: credit(1) }, tags, ...definition } }, handlerOptions);
   const h = await createTestSystem({ ...options, sources: define({}) });
   const deployed = (await h.deployment.sources()) as Map<string, Source>;
   return {

@@ -99,7 +99,7 @@ describe.each(Object.entries(TIME_FACTS))('%s', (name, facts) => {
       expect([await deliver(delivery), runs.length]).toEqual(['duplicate', 1]);
     });
 
-    const isProtected = signedTime !== undefined || eventTime !== undefined;
+    const isProtected = signedTime !== undefined || eventTime !== undefined || name === 'sslcommerz';
     it(`${isProtected ? 'does not apply' : 'applies'} a captured delivery again after the dedup window`, async () => {
       const { deliver, delivery, replay, clock, runs } = await capture();
 

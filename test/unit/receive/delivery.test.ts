@@ -36,7 +36,9 @@ describe('a delivery', () => {
 
     for (let n = 0; n < 46; n += 1) {
       const { outcome } = bodyOf(
-        await receiver.sendSigned('stripe', { body: event('in_1', { type: 'invoice.paid' }) }),
+        await receiver.sendSigned('stripe', {
+          body: event('in_1', { type: 'invoice.paid', created: Date.UTC(2026, 11, 1) / 1000 }),
+        }),
       ) as { outcome: string };
       outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
       receiver.clock.advance((29 * 3_600_000) / 46);

@@ -2,9 +2,9 @@ import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { days } from '../../../../lambda/core/time.ts';
 import { MAX_EFFECTS_BYTES } from '../../../../lambda/extensions/history/records/effects.ts';
-import { defineSources, type Handler, hmac } from '../../../../lambda/oncehook.ts';
+import { defineSources, type Handler } from '../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../support/config.ts';
-import { SHOP } from '../../../support/flows/a-receiver.ts';
+import { shopPreset } from '../../../support/flows/a-receiver.ts';
 import { aLedger, credit as creditLedger } from '../../../support/history/a-bad-release.ts';
 import { createTestSystem, HISTORY_QUEUE, isHistoryCall } from '../../../support/history/test-system.ts';
 import type { Call } from '../../../support/memory-dynamodb/interception.ts';
@@ -30,7 +30,7 @@ async function aReceiverWithEffects({ handler, effects = true }: { handler?: Han
     });
     work.emit('receipt', { amount: state.amount });
   };
-  const shop = { provider: hmac(SHOP), on: { paid: handler ?? credit } };
+  const shop = { provider: shopPreset(), on: { paid: handler ?? credit } };
   const h = await createTestSystem({ effects, sources: defineSources({ shop, private: { ...shop, history: false } }) });
   h.setRelease('v1');
   return {
