@@ -195,10 +195,11 @@ function judge(check: string, response: DeliveryResponse, expected: readonly Exp
  */
 export function buildProbeBody(provider: AnyPreset, id: string, type: string): Uint8Array | undefined {
   const { scheme, batch, explode, only } = provider;
-  if (explode !== undefined || batch?.includes('*') === true) return undefined;
+  if (batch !== undefined && (explode !== undefined || batch.includes('*'))) return undefined;
 
   const event: Record<string, unknown> = {};
-  for (const location of provider.id.slice(0, 1).flat()) if ('json' in location) setAt(event, location.json, id);
+  for (const location of provider.id.slice(0, 1).flat())
+    if ('json' in location && !('where' in location)) setAt(event, location.json, id);
   for (const location of provider.type.at(-1) ?? []) if ('json' in location) setAt(event, location.json, type);
   // GitHub sends the first part of a type in a header, and the second in the body.
   const [first, second] = provider.type[0] ?? [];

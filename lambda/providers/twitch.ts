@@ -1,4 +1,7 @@
+import { withFormerId } from '../upgrade/former-ids.ts';
 import { buildPreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
+import { idAt } from './engine/event-id.ts';
+import { hashOfValue } from './engine/fingerprint.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { TwitchEventType } from './event-types.ts';
@@ -9,8 +12,8 @@ import type { TwitchEventType } from './event-types.ts';
  * - Signature: HMAC-SHA256 of ID, timestamp and body, checked against a vector of the Twitch CLI. The tolerance of 600
  *   s is unconfirmed.
  * - Event ID: the signed header `twitch-eventsub-message-id`, stable across retries (unconfirmed).
- * - A batch of Drops is one event, although its entries have their own IDs. An entry that is repeated in another
- *   message is applied again, so the handler must deduplicate entries.
+ * - Each Drop is an event with its own `id`, because Twitch can repeat it in another message. Its body is the message, with
+ *   only that Drop in `events`.
  * - Type: the subscription type, or the control message `revocation`.
  * - URL check: the signed `challenge` is echoed. The preset assumes retries for a day.
  *
@@ -18,7 +21,8 @@ import type { TwitchEventType } from './event-types.ts';
  */
 export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<TwitchEventType> {
   optionsOf('twitch', options, {});
-  return buildPreset({
+  const message = { header: 'twitch-eventsub-message-id' };
+  const preset = buildPreset({
     name: 'twitch',
     scheme: hmacScheme({
       header: 'twitch-eventsub-message-signature',
@@ -28,7 +32,8 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
       signed: ['id', 'timestamp', 'body'],
       secret: USER_CHOSEN_SECRET,
     }),
-    id: [{ header: 'twitch-eventsub-message-id' }],
+    explode: [['events']],
+    id: [{ derive: dropId }, message],
     type: [[{ json: ['subscription', 'type'] }]],
     classify: (body, headers) => (isRevocation(body, headers) ? ['revocation'] : undefined),
     controlTypes: ['revocation'],
@@ -53,6 +58,13 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
       },
     ],
   });
+  return withFormerId(preset, [message]);
+}
+
+/** A Drop without an ID must not get its message's, which the message's other Drops would share. */
+function dropId(body: unknown): string | undefined {
+  const drop = valueAt(body, ['events', '0']);
+  return drop === undefined ? undefined : (idAt({ id: [{ json: ['id'] }] }, {}, drop) ?? hashOfValue(drop));
 }
 
 /** Whether the delivery is a revocation. The message type header is unsigned, so the signed body takes precedence. */

@@ -16,10 +16,12 @@
 import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
 import { bodyEventId, inboxEventId } from '../core/inbox/inbox-key.ts';
+import { findEvents } from '../providers/engine/batch.ts';
 import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-id.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
 import type { Entry, IdContext } from '../receive/id-context.ts';
+import { formerIdOf } from './former-ids.ts';
 import { longerIdOf } from './longer-id.ts';
 
 /** The version of the current ID rule. */
@@ -56,6 +58,28 @@ export function lookUpLongerId(provider: AnyPreset, eventId: string, body: unkno
 
 /** The event's ID, and its earlier IDs where they differ. */
 export function allIdsOf(context: IdContext, entry: Entry, current: Current): Ids {
+  const ids = idsByVersion(context, entry, current);
+  const { source, allHeaders: headers, value } = context;
+  const given = formerIdOf(source.provider, { headers, body: entry.body });
+  const eventId = given && current.override({ id: inboxEventId(given), type: entry.types[0], body: value });
+  if (eventId === undefined || eventId === ids.eventId) return ids;
+  // Several of Twitch's Drops were one event.
+  const isOneOfSeveral = (findEvents(source.provider, value)?.count ?? 1) > 1;
+  const former: EarlierId = {
+    eventId,
+    idRule: ID_RULE,
+    onOtherBody: 'duplicate',
+    ...(isOneOfSeveral && { shared: 'delivery' }),
+  };
+  const others = (ids.earlierIds ?? []).filter((earlier) => earlier.eventId !== eventId);
+  return { eventId: ids.eventId, idRule: ID_RULE, earlierIds: [former, ...others] };
+}
+
+/** Whether a queued event may still have its former ID. One that has the current ID lists the former one. */
+export const mayHaveFormerId = ({ provider }: Source, event: InboundEvent): boolean =>
+  event.earlierIds?.some(({ idRule }) => idRule === ID_RULE) !== true && formerIdOf(provider, event) !== undefined;
+
+function idsByVersion(context: IdContext, entry: Entry, current: Current): Ids {
   const { source, allHeaders } = context;
   const { provider } = source;
   const { body, types } = entry;

@@ -5,6 +5,7 @@ import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { adyen } from '../../lambda/providers/adyen.ts';
 import { awsSns } from '../../lambda/providers/aws-sns.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';
+import { hashOfValue } from '../../lambda/providers/engine/fingerprint.ts';
 import type { ProviderPreset } from '../../lambda/providers/engine/preset.ts';
 import { microsoftGraph } from '../../lambda/providers/microsoft-graph.ts';
 import { paypal } from '../../lambda/providers/paypal.ts';
@@ -275,7 +276,7 @@ export const CODE_SENDERS = {
         DeliveredAt: '2026-12-01T00:00:00Z',
       }),
     }),
-    eventId: (id) => `Delivery|${id}|a@example.com|2026-12-01T00:00:00Z`,
+    eventId: (id) => `Delivery|${id}|${hashOfValue(`Delivery|${id}|a@example.com|2026-12-01T00:00:00Z`)}`,
     type: 'Delivery',
   },
 } satisfies Readonly<Record<string, CodeSender>>;

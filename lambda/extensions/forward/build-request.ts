@@ -52,7 +52,7 @@ export interface Route extends Pick<ForwardSettings, 'signature'> {
   /** The URL exactly as the user wrote it, because some schemes sign it. */
   readonly url: string;
   readonly scheme: ForwardScheme;
-  readonly provider: Pick<AnyPreset, 'body' | 'otherSignatures' | 'retryHeaders'>;
+  readonly provider: Pick<AnyPreset, 'body' | 'batch' | 'otherSignatures' | 'retryHeaders'>;
   readonly secret: string;
   readonly headers: Headers;
 }
@@ -69,7 +69,8 @@ export async function buildRequest(
   const idempotencyKey = idempotencyKeyOf(attempt.key, generation);
   const idHeader = route.signature === 'provider' && 'idHeader' in scheme ? scheme.idHeader : undefined;
   const delivery = {
-    id: event.headers[idHeader ?? ''] ?? idempotencyKey,
+    // The entries of one delivery share its ID, so a route that deduplicates by that would keep only the first.
+    id: (event.itemIndex === undefined ? event.headers[idHeader ?? ''] : undefined) ?? idempotencyKey,
     // Rounded down, because some verifiers reject a time in the future.
     timestamp: toEpochSeconds(plus(now, -(now % 1000))),
     body: scheme.signs === 'inflated' ? await plainBodyOf(event) : content.body,
@@ -102,7 +103,9 @@ async function contentOf(event: InboundEvent, { signature, provider }: Route): P
   if (event.itemIndex !== undefined) {
     return {
       headers: { ...headers, 'content-type': 'application/json' },
-      body: Buffer.from(stringifyJson(signature === 'provider' ? [event.body] : event.body)),
+      body: Buffer.from(
+        stringifyJson(signature === 'provider' && provider.batch !== undefined ? [event.body] : event.body),
+      ),
     };
   }
   // Standard Webhooks libraries verify text.

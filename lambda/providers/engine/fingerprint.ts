@@ -41,6 +41,9 @@ function withoutStamps({ scheme }: AnyPreset, body: unknown): unknown {
   return [scheme.field ?? [], typeof from === 'object' && 'json' in from ? from.json : []].reduce(withoutPath, body);
 }
 
+/** A hash of a parsed value for use in an event ID. It ignores the order of keys. */
+export const hashOfValue = (value: unknown): string => sha256Hex(canonical(value)).slice(0, 32);
+
 /** Deeper values are left out, so that the result never depends on the size of the stack. */
 const MAX_DEPTH = 500;
 

@@ -38,8 +38,7 @@ export interface HmacOptions extends GenericOptions {
    * event, including a retry. With `batch`, say what an equal entry in a different batch is: a duplicate (`entry-hash`) or a
    * new event (`batch-position`). Otherwise it is parked as `ambiguous-id`.
    *
-   * Each of these names can also end a list of locations. Without one, an event that lacks an ID is identified as with
-   * `body-hash`, and gets the warning `missing-id`.
+   * Each of these names can also end a list of locations. Without one, an event that lacks an ID is parked.
    */
   readonly id:
     | LocationText

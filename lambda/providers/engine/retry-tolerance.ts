@@ -8,8 +8,8 @@ const RETRY_TOLERANCE = Symbol.for('oncehook.retryTolerance');
 interface RetryTolerance {
   /** Must be shorter than the life of any inbox row, which is at least 23 hours. */
   readonly seconds: number;
-  /** The preset's first ID location, which the signature covers. */
-  readonly signedId: IdLocation;
+  /** The preset's first ID location, which the signature covers. Absent if it covers every event's ID. */
+  readonly signedId?: IdLocation;
 }
 
 type Rule = RetryTolerance & Pick<AnyPreset, 'scheme' | 'id'>;
@@ -27,5 +27,6 @@ export function withRetryTolerance<Preset extends AnyPreset>(preset: Preset, tol
 export function retryToleranceOf(preset: AnyPreset, readBody: () => unknown): number | undefined {
   const rule: Rule | undefined = Reflect.get(preset, RETRY_TOLERANCE);
   if (rule === undefined || rule.scheme !== preset.scheme || rule.id !== preset.id) return undefined;
-  return idAt({ id: [rule.signedId] }, {}, readBody()) === undefined ? undefined : rule.seconds;
+  const isSigned = rule.signedId === undefined || idAt({ id: [rule.signedId] }, {}, readBody()) !== undefined;
+  return isSigned ? rule.seconds : undefined;
 }

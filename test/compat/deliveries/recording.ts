@@ -48,8 +48,11 @@ export const readDeliveries = (): Map<string, Recording[]> =>
 /** The time from the first delivery to its redelivery. It is within every preset's timestamp tolerance. */
 export const REDELIVERY_MS = 2000;
 
-export const presetOf = (api: typeof Oncehook, { preset, options }: SourceSpec): Oncehook.AnyPreset =>
-  Reflect.get(api, preset)(options);
+export const presetOf = (api: typeof Oncehook, { preset, options }: SourceSpec): Oncehook.AnyPreset => ({
+  ...Reflect.get(api, preset)(options),
+  // Some recorded events of `hmac()` have no ID. Today, a source must allow that, or they are parked.
+  requiresId: false,
+});
 
 /** The definition of the source `s`, without its handlers. */
 export const definitionOf = (provider: Oncehook.AnyPreset, { publicUrl, hasIdFunction }: SourceSpec) => ({

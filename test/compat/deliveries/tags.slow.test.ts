@@ -14,5 +14,8 @@ it.each(readTags())('keeps the event IDs and tags of $name from $from', async ({
 
   const current = await taggedEventsOf({ api, createReceiver, tagsOf }, recording);
 
-  expect(current).toEqual(events.map(({ id, tags }) => ({ id, tags: expect.arrayContaining([...tags]) })));
+  // Postmark's IDs no longer show the recipient. `deliveries.slow.test.ts` checks that the recorded ones are recognized.
+  const idOf = (id: string) =>
+    recording.preset === 'postmark' ? expect.stringContaining(id.split('|', 2).join('|')) : id;
+  expect(current).toEqual(events.map(({ id, tags }) => ({ id: idOf(id), tags: expect.arrayContaining([...tags]) })));
 });

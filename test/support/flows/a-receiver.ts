@@ -38,7 +38,7 @@ export const SHOP = {
 
 /** That provider's preset. Its inbox rows expire and keep their results, as those of events with a time do. */
 export const shopPreset = (options: Partial<HmacOptions> = {}) => ({
-  ...hmac({ ...SHOP, ...options }),
+  ...hmac({ ...SHOP, id: ['$.id', 'body-hash'], ...options }),
   limitsResends: true,
 });
 
@@ -46,12 +46,12 @@ const sources = defineSources({
   stripe: { provider: stripe(), on: { 'invoice.paid': note } },
   github: { provider: github(), on: { push: note, issues: note } },
   bazaar: { provider: standardWebhooks(), on: { note } },
-  plain: { provider: hmac(SHOP), on: { note } },
+  plain: { provider: shopPreset(), on: { note } },
   tickets: { provider: hmac({ ...SHOP, id: 'header:x-ticket' }), on: { note } },
   batch: { provider: hmac({ ...SHOP, batch: '$' }), on: { note, fail }, process: 'inline', onFailure: 'ask-provider' },
   'queued-batch': { provider: hmac({ ...SHOP, batch: '$' }), on: { note } },
   asking: { provider: hmac(SHOP), on: { fail }, onFailure: 'ask-provider' },
-  inflated: { provider: hmac({ ...SHOP, signs: 'inflated' }), on: { note } },
+  inflated: { provider: shopPreset({ signs: 'inflated' }), on: { note } },
   timed: { provider: hmac({ ...SHOP, eventTime: { from: '$.at', unit: 's' } }), on: { note } },
   'batch-twins': {
     provider: hmac({ ...SHOP, batch: '$' }),

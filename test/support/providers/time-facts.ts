@@ -91,9 +91,8 @@ export const TIME_FACTS: Readonly<Record<string, TimeFacts>> = {
       source: "vercel/eve#1570, which is a user's report",
     },
     eventTime: per('linear/linear'),
-    idIsSigned: 'partly',
+    idIsSigned: 'yes',
     sample: 'Issue.update',
-    unsignedSample: { headers: { 'linear-delivery': 'd1' }, body: { type: 'AgentSessionEvent', action: 'created' } },
   },
   mailgun: {
     signedTime: {

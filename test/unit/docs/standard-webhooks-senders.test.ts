@@ -1,10 +1,7 @@
 /** Follows the manual's advice for senders that depart from Standard Webhooks. The official library signs for them. */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
-import { expect, it, onTestFinished } from 'vitest';
-import { codeOf, root, rowsOf } from '../../support/docs/pages.ts';
+import { expect, it } from 'vitest';
+import { codeOf, rowsOf } from '../../support/docs/pages.ts';
 import { runSample } from '../../support/docs/run-sample.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createReceiver } from '../../support/receiver.ts';
@@ -12,12 +9,12 @@ import { createReceiver } from '../../support/receiver.ts';
 const spanOf = (page: string, text: string): string =>
   codeOf(page).find((code) => code.includes(text)) ?? expect.fail(`${page} has no ${text}`);
 
-/** An entry module with a preset's options and a source's options. Its handler lists the IDs that it gets. */
-const entryWith = (ofPreset: string, ofSource = ''): string => `
+/** An entry module with a preset's options. Its handler lists the IDs that it gets. */
+const entryWith = (ofPreset: string): string => `
 import { defineSources, standardWebhooks } from 'oncehook';
 export const applied: string[] = [];
 export const sources = defineSources({
-  s: { provider: standardWebhooks({ ${ofPreset} }), on: { '*': async ({ id }) => void applied.push(id) }, ${ofSource} },
+  s: { provider: standardWebhooks({ ${ofPreset} }), on: { '*': async ({ id }) => void applied.push(id) }, },
 });`;
 
 async function aSender(entry: string, secret: string, webhook: Webhook) {
@@ -57,25 +54,9 @@ it('the table for a 401 names that option', () => {
   expect(row?.[1]).toContain('`secretEncoding`');
 });
 
-const supabaseEntry = (): string => entryWith('', spanOf('docs/reference/api/oncehook.md', 'metadata?.uuid'));
-
-it("the reference's id function for Supabase Auth compiles", () => {
-  // Inside the repository, so that its imports resolve, and in a folder that the linters ignore.
-  mkdirSync(join(root, 'dist'), { recursive: true });
-  const folder = mkdtempSync(join(root, 'dist/reference-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'entry.ts'), supabaseEntry());
-  const config = { extends: '../../tsconfig.json', include: ['entry.ts'], exclude: [] };
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-
-  const result = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' });
-
-  expect(result).toMatchObject({ status: 0, stdout: '' });
-}, 60_000);
-
-it("the reference's id function for Supabase Auth applies a retry once, and else keeps the header's ID", async () => {
+it("applies Supabase Auth's retry once, and else keeps the header's ID", async () => {
   const secret = `whsec_${Buffer.alloc(32, 7).toString('base64')}`;
-  const { send, applied } = await aSender(supabaseEntry(), secret, new Webhook(secret));
+  const { send, applied } = await aSender(entryWith(''), secret, new Webhook(secret));
   const hook = (uuid: string) => ({ metadata: { uuid, name: 'send-email' }, user: { id: 'ada' } });
 
   await Promise.all([send('m1', hook('u1')), send('m2', hook('u1'))]);

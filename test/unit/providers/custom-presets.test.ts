@@ -244,14 +244,14 @@ describe('a URL check that echoes a header', () => {
 
 describe('an event that lacks the ID of a custom preset', () => {
   it.each([
-    [{ id: [{ json: ['eventId'] }] }, ['missing-id']],
-    [{ id: [{ json: ['eventId'] }], unnamed: 'body' }, undefined],
-    [{ id: [] }, undefined],
-    [{ id: [], unnamed: 'delivery' }, undefined],
-  ] as const)('with %j has the warnings %j', async (changes, warnings) => {
+    [{ id: [{ json: ['eventId'] }] }, 'queued'],
+    [{ id: [{ json: ['eventId'] }], unnamed: 'body' }, 'processed'],
+    [{ id: [] }, 'processed'],
+    [{ id: [], unnamed: 'delivery' }, 'processed'],
+  ] as const)('with %j is %s, because only the worker parks it', async (changes, kind) => {
     const { outcome } = await deliver(aCustomPreset(changes), { 'x-s': sign(BODY) });
 
-    expect(outcome).toEqual({ kind: 'processed', attempt: 1, warnings });
+    expect(outcome?.kind).toBe(kind);
   });
 });
 

@@ -132,17 +132,16 @@ describe('an ID that is joined from the fields that a retry keeps', () => {
 describe('an event that lacks its configured ID', () => {
   const body = { event_id: 'e1' };
 
-  it.each(['inline', 'queued'])('is processed %s with the warning missing-id, even under strict', async (process) => {
-    const [outcome] = await receive(preset({ id: '$.eventId' }), [body], { process });
+  it.each(['inline', 'queued'])('is parked with process: %s', async (process) => {
+    const outcomes = await receive(preset({ id: '$.eventId' }), [body], { process });
 
-    expect([outcome?.outcome, outcome?.warnings]).toEqual(['processed', ['missing-id']]);
-    expect(Object.keys(outcome ?? {})).not.toContain('warnings');
+    expect(outcomes).toMatchObject([{ outcome: 'parked', error: { name: 'MissingId' } }]);
   });
 
-  it('has the warning as an entry of a batch', async () => {
+  it('is parked alone as an entry of a batch', async () => {
     const outcomes = await receive(preset({ id: '$.id', batch: '$' }), [[{ id: 1 }, body]]);
 
-    expect(outcomes.map(({ warnings }) => warnings)).toEqual([undefined, ['missing-id']]);
+    expect(outcomes.map(({ outcome }) => outcome).sort()).toEqual(['parked', 'processed']);
   });
 
   it("keeps its ID, and has no warning, once the list ends with 'body-hash'", async () => {

@@ -43,7 +43,7 @@ const PROVIDERS: readonly BatchProvider[] = [
     ],
   },
   {
-    preset: hmac({ ...SHOP, batch: '$' }),
+    preset: hmac({ ...SHOP, id: ['$.id', 'body-hash'], batch: '$' }),
     wrap: asIs,
     entries: (type, n) => [
       { type, id: n },

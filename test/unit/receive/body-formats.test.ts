@@ -74,7 +74,7 @@ describe('an event without a type field', () => {
   it.each([
     ['event', () => standardWebhooks()],
     ['event', () => svix()],
-    ['event', () => hmac(SHOP)],
+    ['event', () => hmac({ ...SHOP, id: 'body-hash' })],
     ['trigger', () => zendesk()],
     ['prediction', () => standardWebhooks({ defaultType: 'prediction' })],
     ['bot.done', () => standardWebhooks({ type: '$.event' })],

@@ -37,7 +37,10 @@ describe.each(['queued', 'inline'] as const)(
 
     it.each<[HmacOptions['id'], unknown[]]>([
       ['body-hash', [1, 'ambiguous-id']],
-      ['$.id', [1, 'ambiguous-id']],
+      [
+        ['$.id', 'body-hash'],
+        [1, 'ambiguous-id'],
+      ],
       ['entry-hash', [1]],
       [['$.id', 'entry-hash'], [1]],
       ['batch-position', [2]],

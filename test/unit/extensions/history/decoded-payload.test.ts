@@ -28,6 +28,7 @@ const sealedWith = (verify: AsyncSchemeOptions['verify']) =>
     name: 'sealed',
     scheme: asyncScheme({ signs: 'inflated', verify }),
     id: [{ json: ['id'] }],
+    unnamed: 'body',
     type: [[{ json: ['type'] }]],
     tags: [['customer']],
     retryHorizonHours: 1,
