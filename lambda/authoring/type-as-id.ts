@@ -34,7 +34,7 @@ export function typeAsIdProblems(source: Source): readonly string[] {
   const namesType = [...source.rules.keys()].some((key) => !isWildcard(key) && key !== defaultType);
   if (!isWithin(parts, type) || !(namesType || (hasOtherId && parts.length === type.length))) return [];
   return [
-    `the event ID is read from ${parts.join(' and ')}, which is the event type, so every later event of a type would be dropped as a duplicate. ` +
+    `the event ID is read from ${parts.join(' and ')}, which is the event type, so every later event of a type would be dropped as a duplicate, or parked. ` +
       `A list of locations uses the first that has a value. To join several, nest them: id: [['${parts[0]}', '$.data.id']]`,
   ];
 }
