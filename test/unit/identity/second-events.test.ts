@@ -1,6 +1,6 @@
 /** An event that moved to a second ID is an ordinary event, and leaves the first one as it was. */
 import { describe, expect, it } from 'vitest';
-import { toIso } from '../../../lambda/core/time.ts';
+import { type DurationMs, toIso } from '../../../lambda/core/time.ts';
 import { type Handler, hours, Permanent } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { noise } from '../../support/history/test-system.ts';
@@ -283,21 +283,16 @@ describe('a doubtful second event', () => {
       h.api.error = new Permanent('no such plan');
       await h.send(h.current, order('paid', 1), order('paid', 2));
       h.api.error = undefined;
-      // The worker finishes the first event before the command reads its row for the second.
-      let reads = 0;
-      h.stage.intercept(({ name, input }) => {
-        if (ahead === 0 || name !== 'GetItemCommand' || !JSON.stringify(input).includes('"shop#1001"'))
-          return undefined;
-        if (h.queued().length === 0 || reads++ > 0) return undefined;
-        h.clock.advance(-ahead);
-        return { wait: h.current.work() };
-      });
-      h.clock.advance(ahead + 1000);
+      h.clock.advance(1000);
+      // The worker finishes the first event while the command waits to send the second.
+      const operator = h.operate();
+      const sleep = (ms: DurationMs) => h.clock.sleep(ms).then(h.current.work);
+      Object.assign(operator.context, { clock: { now: () => h.clock.now() + ahead, sleep } });
 
-      const { printed } = await h.run(`${FORCE} --rate 5`);
+      await operator.run(...`${FORCE} --rate 5`.split(' '));
 
       expect(await h.result()).toEqual(SECOND_PARKED);
-      expect(printed.join('\n')).toContain('may be a retry of the first event');
+      expect(operator.printed.join('\n')).toContain('may be a retry of the first event');
     },
   );
 

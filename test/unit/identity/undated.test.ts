@@ -52,6 +52,23 @@ describe('an event with an ID and no time', () => {
     expect(await h.result()).toEqual(applied(2));
   });
 
+  it('still lets its alsoOnce name grow old, so that a late twin is parked', async () => {
+    const paid: Handler = async (event, work) => {
+      work.alsoOnce('order 7');
+      return count(event, work);
+    };
+    const h = await oneSource((r) => ({ provider: r.hmac(SHOP), on: { paid } }));
+    await h.send(h.current, { body: { id: 1, type: 'paid' } });
+
+    await h.passDays(15);
+    await h.send(h.current, { body: { id: 1, type: 'paid' } }, { body: { id: 2, type: 'paid' } });
+
+    expect([await h.balances(), h.parked()]).toMatchObject([
+      { 1: 1 },
+      [{ eventId: '2', parked: { lastError: { name: 'LateTwin' } } }],
+    ]);
+  });
+
   it('has a row without an expiry or a result', async () => {
     expect(
       await rowOf(
