@@ -5,7 +5,7 @@ import { days, epochMs, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, forward, hmac, Permanent } from '../../../lambda/oncehook.ts';
 import { ambient, fromPg, postgres } from '../../../lambda/postgres.ts';
 import { aCheckout } from '../../support/docs/a-credit-shop.ts';
-import { SHOP } from '../../support/flows/a-receiver.ts';
+import { SHOP, shopPreset } from '../../support/flows/a-receiver.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase, runSql } from '../../support/postgres/fixture.ts';
 import { listLostCommits } from '../../support/postgres/lost-commits.ts';
@@ -48,7 +48,7 @@ async function aSqlReceiver(ageDays = 0) {
   };
   m.deploySources(
     defineSources({
-      shop: { provider: hmac(SHOP), on, repairs: { fix: { paid } } },
+      shop: { provider: shopPreset(), on, repairs: { fix: { paid } } },
       batch: { provider: hmac({ ...SHOP, batch: '$' }), on: { paid } },
       ledger: { provider: hmac(SHOP), on: { mailed: on.mailed }, findTenant: (id) => ({ id, secrets: id }) },
     }),
@@ -154,6 +154,17 @@ it('reports a START that is too late, or has no time zone', async () => {
   expect(await m.list('2026-10-05T02:00')).toEqual(failure('Usage'));
 });
 
+it('reads the row of an ID that two events share', async () => {
+  const m = await aSqlReceiver();
+  await m.send('e1');
+  await m.send('e1', 'mailed');
+  expect(await m.list()).toMatchObject({ code: 0 });
+
+  await sql(`delete from ${RECORDS}`);
+
+  expect(await m.list()).toMatchObject({ code: 2, lost: ['shared shop e1'] });
+});
+
 it('rejects a START before the dedup window, and does not count a pruned record as lost', async () => {
   const m = await aSqlReceiver(14.25);
   await m.send('pruned');
@@ -179,7 +190,7 @@ it('fails without a list if it cannot read all of the inbox', async () => {
   await sql(`delete from ${RECORDS}`);
   const [row = {}] = await m.stage.items('inbox');
 
-  for (const damage of [{ v: 2 }, { processedAt: 'never' }]) {
+  for (const damage of [{ v: 3 }, { processedAt: 'never' }]) {
     await m.stage.put('inbox', { ...row, ...damage });
     expect(await m.list()).toEqual(failure('not a readable inbox row'));
   }

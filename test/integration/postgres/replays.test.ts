@@ -5,10 +5,10 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Sources } from '../../../lambda/authoring/source.ts';
 import { days } from '../../../lambda/core/time.ts';
 import { INBOX_CREATED_VARIABLE } from '../../../lambda/environment.ts';
-import { defineSources, type EventRule, forward, hmac } from '../../../lambda/oncehook.ts';
+import { defineSources, type EventRule, forward } from '../../../lambda/oncehook.ts';
 import * as currentPostgres from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
-import { SHOP } from '../../support/flows/a-receiver.ts';
+import { shopPreset } from '../../support/flows/a-receiver.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 import { anApplication } from '../../support/postgres/ambient/application.ts';
 import { PG } from '../../support/postgres/ambient/clients.ts';
@@ -48,7 +48,7 @@ async function aRoute(
   });
   onTestFinished(() => close().then(() => pool.end()));
   const handle = forward(url, { secret: 'app' });
-  const sources = defineSources({ shop: { provider: hmac(SHOP), on: { paid: { ...rule, handle } } } });
+  const sources = defineSources({ shop: { provider: shopPreset(), on: { paid: { ...rule, handle } } } });
   return {
     url,
     sources,
@@ -72,7 +72,7 @@ async function aSqlHandler() {
       await tx.query('insert into accounts (id) values (gen_random_uuid())');
       emit('receipt', {});
     });
-  return { sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }), runs };
+  return { sources: defineSources({ shop: { provider: shopPreset(), on: { paid } } }), runs };
 }
 
 const runs = async () => (await runSql(servers(), 'select from accounts')).length;

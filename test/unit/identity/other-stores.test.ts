@@ -1,6 +1,6 @@
 /** A second event in handlers that commit outside DynamoDB, where its ID alone keeps it apart from the first. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { defineSources, publish, shopify } from '../../../lambda/oncehook.ts';
+import { defineSources, publish, shopify, svix } from '../../../lambda/oncehook.ts';
 import { fromPglite, postgres, schemaSql } from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { aForwarder } from '../../support/flows/a-forwarder.ts';
@@ -15,21 +15,39 @@ async function deleteTwo(receiver: Receiver, source = 'shop'): Promise<void> {
   for (const id of [1, 2, 1, 2]) await receiver.send(source, { id }, options).then(receiver.drain);
 }
 
+/** A source whose SQL handler inserts each product's ID. */
+async function aDatabase() {
+  const pglite = await startPglite();
+  onTestFinished(() => pglite.close());
+  await pglite.exec(`${schemaSql()} create table deleted (id int)`);
+  const handle = postgres(async () => fromPglite(pglite)).handler<{ id: number }>(async ({ body }, work) => {
+    await work.tx.query('insert into deleted values ($1)', [body.id]);
+  });
+  const on = { '*': handle };
+  const receiver = await testReceiver({
+    sources: defineSources({ shop: { provider: shopify(), on }, bot: { provider: svix(), on } }),
+  });
+  onTestFinished(receiver.close);
+  return { receiver, rowsOf: async (query: string) => (await pglite.query(query)).rows };
+}
+
+it('the SQL record of an event without a time lasts as long as its inbox row', async () => {
+  const { receiver, rowsOf } = await aDatabase();
+
+  await receiver.send('bot', { id: 1, type: 'done' });
+  await receiver.send('bot', { id: 2, type: 'done', timestamp: new Date().toISOString() });
+
+  const query = 'select expires_at is null as kept from oncehook.oncehook_events order by expires_at nulls first';
+  expect(await rowsOf(query)).toEqual([{ kept: true }, { kept: false }]);
+});
+
 describe('two events with one ID', () => {
   it('are each committed once by a SQL handler', async () => {
-    const pglite = await startPglite();
-    onTestFinished(() => pglite.close());
-    await pglite.exec(`${schemaSql()} create table deleted (id int)`);
-    const handle = postgres(async () => fromPglite(pglite)).handler<{ id: number }>(async ({ body }, work) => {
-      await work.tx.query('insert into deleted values ($1)', [body.id]);
-    });
-    await using receiver = await testReceiver({
-      sources: defineSources({ shop: { provider: shopify(), on: { '*': handle } } }),
-    });
+    const { receiver, rowsOf } = await aDatabase();
 
     await deleteTwo(receiver);
 
-    expect((await pglite.query('select id from deleted')).rows).toEqual([{ id: 1 }, { id: 2 }]);
+    expect(await rowsOf('select id from deleted')).toEqual([{ id: 1 }, { id: 2 }]);
   });
 
   it('are each published once, with keys of their own', async () => {

@@ -5,7 +5,7 @@
  */
 import type { ChangeName } from '../../../core/inbox/change-name.ts';
 import { decideClaim } from '../../../core/inbox/claim-verdict.ts';
-import { expiryOf, mayBeForgotten } from '../../../core/inbox/dedup-window.ts';
+import { expiryOf, keepsRow, mayBeForgotten } from '../../../core/inbox/dedup-window.ts';
 import type { EventOrder } from '../../../core/inbox/order.ts';
 import type { EpochMs } from '../../../core/time.ts';
 import {
@@ -59,7 +59,9 @@ export async function checkRecord(
   { deps, claim, record, warnings }: SqlAttempt,
   store: SqlStore,
 ): Promise<Verdict | undefined> {
-  const found = await store.insertRecord(record, expiryOf(deps.clock.now(), deps.window));
+  // The record lasts as long as the inbox row, or a comparison of the two after a restore would report its commit as lost.
+  const expiresAt = keepsRow(claim.event) ? undefined : expiryOf(deps.clock.now(), deps.window);
+  const found = await store.insertRecord(record, expiresAt);
   if (found === undefined) return undefined;
   if (record.minGap === undefined && found.generation > record.generation) {
     // This error is rarely stored. Usually an operator's replay wrote the newer record and took over the claim, so this
