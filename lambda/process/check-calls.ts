@@ -5,7 +5,7 @@ import { firstOpenCall, outlastsKey } from '../core/inbox/open-calls.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import { type DurationMs, type EpochMs, toIso } from '../core/time.ts';
 import type { Attempt } from './store.ts';
-import type { Stop } from './verdict.ts';
+import type { Rerun, Stop, Verdict } from './verdict.ts';
 
 /** Ends the message of a park with the error that it replaces. */
 export const lastNoted = ({ claim: { lastError } }: Attempt): string =>
@@ -16,6 +16,14 @@ export function checkKeyAge(attempt: Attempt): Stop | undefined {
   const { deps, rule, claim } = attempt;
   const error = oldCallError(claim.openCalls, rule.retryFor, deps.clock.now());
   return error && { kind: 'park', reason: 'unconfirmed', error, isUncounted: true };
+}
+
+/** Parks a run that has failed because `trackCall` kept a step from starting, whatever error the handler made of that. */
+export function checkStoppedCall(attempt: Attempt, { kind }: Verdict | Rerun): Stop | undefined {
+  const error = attempt.claim.namedCalls?.doubt;
+  if (error !== undefined && ['retry-later', 'failed', 'permanent'].includes(kind))
+    return { kind: 'park', reason: 'unconfirmed', error, isUncounted: true };
+  return kind === 'retry-later' ? checkKeyAge(attempt) : undefined;
 }
 
 /** Describes the first open call, if it may be older than its idempotency key. */

@@ -28,6 +28,10 @@ export const firstOpenCall = (
 ): readonly [step: string, calledAt: EpochMs] | undefined =>
   [...openCalls].filter(([step]) => step !== ANY_STEP).toSorted(([, a], [, b]) => a - b)[0];
 
+/** Whether the claim has removed the note `unconfirmed`. Only `--process-unconfirmed` does, after an operator's check. */
+export const isConfirmed = (row: InboxRow, before: InboxRow | undefined): boolean =>
+  before?.unconfirmed !== undefined && row.unconfirmed === undefined;
+
 /**
  * The open calls that a claim inherits.
  *
@@ -35,8 +39,7 @@ export const firstOpenCall = (
  * @param before The row as the claim found it, unless it was new.
  */
 export function openCallsOf(row: InboxRow, before: InboxRow | undefined): Map<string, EpochMs> {
-  // Only `--process-unconfirmed` removes this note, and the operator has then checked the calls.
-  if (before?.unconfirmed !== undefined && row.unconfirmed === undefined) return new Map();
+  if (isConfirmed(row, before)) return new Map();
   const calls = new Map([...(row.openCalls ?? [])].filter(([step]) => !Object.hasOwn(row.steps, step)));
   // The note of a timeout lists the attempt's calls. A crash lists nothing.
   const hasCrashed =

@@ -1,9 +1,12 @@
 /** Notes on the claim what a later attempt must know about a step's call. `check-calls.ts` acts on it. */
 import { isPermanent, RetryLater } from '../../core/handler/handler-errors.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
+import { stepHash } from '../../core/inbox/named-calls.ts';
 import { ANY_STEP, outlastsKey } from '../../core/inbox/open-calls.ts';
+import { summarise } from '../../core/outcome.ts';
 import type { Clock } from '../../core/ports.ts';
-import type { DurationMs } from '../../core/time.ts';
+import { type DurationMs, type EpochMs, toIso } from '../../core/time.ts';
 import { hadNoEffect } from './had-no-effect.ts';
 
 export interface CallDeps {
@@ -16,31 +19,61 @@ interface TrackedCall {
   fail(error: unknown): void;
 }
 
-/**
- * @param reliesOnKey Whether only its idempotency key keeps the call from acting twice.
- * @throws RetryLater if an attempt that crashed may have made the call too long ago. The event is then parked.
- */
-export function trackCall(
-  { clock, retryFor }: CallDeps,
-  { openCalls, refusedSteps }: Claim,
-  step: string,
-  reliesOnKey: boolean,
-): TrackedCall {
+/** A step that is about to make its call. */
+export interface Call {
+  readonly step: string;
+  /** The identity from which its idempotency key is derived. */
+  readonly change: ChangeName;
+  /** Whether only its idempotency key keeps the call from acting twice. */
+  readonly reliesOnKey: boolean;
+}
+
+/** @throws RetryLater if a twin, or an attempt that crashed, may have made the call. The event is then parked. */
+export function trackCall({ clock, retryFor }: CallDeps, claim: Claim, call: Call): TrackedCall {
+  const { openCalls, refusedSteps } = claim;
+  const { step, change, reliesOnKey } = call;
   const isNew = reliesOnKey && openCalls?.has(step) === false;
   const crashedAt = isNew ? openCalls.get(ANY_STEP) : undefined;
   if (crashedAt !== undefined) {
     openCalls?.set(step, crashedAt);
+    noteNamedCall(claim, change, step, crashedAt);
     if (outlastsKey(retryFor, crashedAt, clock.now()))
       throw new RetryLater(1, `step ${step} may have acted before a crash, and its idempotency key may have expired`);
   }
+  refuseAfterTwin({ clock, retryFor }, claim, call);
   const isFirstUse = isNew && crashedAt === undefined;
   return {
     start() {
       if (isFirstUse) openCalls.set(step, clock.now());
+      noteNamedCall(claim, change, step, openCalls?.get(step) ?? clock.now());
     },
     fail(error) {
       if (isPermanent(error)) refusedSteps?.add(step);
-      if (isFirstUse && hadNoEffect(error)) openCalls.delete(step);
+      if (!hadNoEffect(error)) return;
+      if (isFirstUse) openCalls.delete(step);
+      if (!isPermanent(error) && openCalls?.has(step) !== true) claim.namedCalls?.own.delete(step);
     },
   };
+}
+
+/** Notes a call that may have acted, if it was made after `work.alsoOnce`. */
+export function noteNamedCall({ namedCalls, event }: Claim, change: ChangeName, step: string, at: EpochMs): void {
+  if (namedCalls === undefined || change.key === event.key) return;
+  namedCalls.name = change;
+  if (!namedCalls.own.has(step)) namedCalls.own.set(step, at);
+}
+
+function refuseAfterTwin({ clock, retryFor }: CallDeps, { namedCalls, event }: Claim, call: Call): void {
+  if (namedCalls === undefined || namedCalls.isConfirmed || call.change.key === event.key) return;
+  const twin = namedCalls.listed.find(
+    ({ step, by, at, isRefused }) =>
+      by !== event.key &&
+      step === stepHash(call.step) &&
+      (isRefused || (call.reliesOnKey && outlastsKey(retryFor, at, clock.now()))),
+  );
+  if (twin === undefined) return;
+  const why = twin.isRefused ? 'which was then parked' : 'and the API may have forgotten its key';
+  const message = `step ${call.step} may have acted for a twin at ${toIso(twin.at)}, ${why}. If the call acted, discard this, and finish the twin. Otherwise run dlq redrive --process-unconfirmed. The twin is ${twin.by}`;
+  namedCalls.doubt ??= summarise(Object.assign(new Error(message), { name: 'Unconfirmed', stack: '' }));
+  throw new RetryLater(1, message);
 }

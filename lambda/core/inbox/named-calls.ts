@@ -1,0 +1,42 @@
+/**
+ * Twins share their idempotency keys, but not their rows, so a twin cannot see an open call (`open-calls.ts`) or a
+ * refusal on the other's row. An attempt that ends without a commit therefore lists its calls on the row of its `alsoOnce`
+ * name, which every twin reads before each step.
+ *
+ * Until an event takes the name, that row is `cleared`, so that every release treats the name as free. The commit that
+ * takes the name replaces the row. Nothing else removes the list, so it also outlasts a discard.
+ *
+ * A crash lists nothing. The next attempt that reaches the step lists the call with the time of the crash.
+ */
+import type { FailureSummary } from '../outcome.ts';
+import type { EpochMs } from '../time.ts';
+import type { ChangeName } from './change-name.ts';
+import { sha256Hex } from './inbox-key.ts';
+
+/** A step's call that may have acted under an `alsoOnce` name. */
+export interface NamedCall {
+  /** See {@link stepHash}. */
+  readonly step: string;
+  /** The inbox key of the event or message that made the call. */
+  readonly by: string;
+  readonly at: EpochMs;
+  /** Whether the step threw `Permanent`. */
+  readonly isRefused: boolean;
+}
+
+/** What one attempt knows about the calls under its name. Its steps update it as they run. */
+export interface NamedCalls {
+  /** Set once a step has run under it. */
+  name?: ChangeName;
+  /** The time of each call of this event, by its step's name. */
+  readonly own: Map<string, EpochMs>;
+  /** The list as it was last read. */
+  listed: readonly NamedCall[];
+  /** Set if a twin's call has kept a step from starting. */
+  doubt?: FailureSummary;
+  /** Whether an operator has checked the calls for this attempt. Its own calls then replace the list. */
+  readonly isConfirmed: boolean;
+}
+
+/** The list has no step's name, which can identify a person, because an erasure leaves the list in place. */
+export const stepHash = (step: string): string => sha256Hex(step).slice(0, 16);
