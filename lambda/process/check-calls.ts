@@ -38,11 +38,11 @@ export function oldCallError(
   return { name: 'Unconfirmed', message };
 }
 
-/** Parks an event or message again if one of its steps has thrown `Permanent`, which may stand for a call that acted. */
+/** Parks an event or message again if a step's failure has parked it, because that call may have acted. */
 export function checkRefusedStep(attempt: Attempt): Stop | undefined {
   const { lastError, notes } = attempt.claim;
   if (notes.awaitsRedrive !== true) return undefined;
   if (lastError?.name === 'Permanent') return { kind: 'park', reason: 'permanent', error: lastError };
-  const message = `a step threw Permanent, so only a redrive makes its call again. First check whether the call acted${lastNoted(attempt)}`;
+  const message = `a step's failure was permanent, so only a redrive makes its call again. First check whether the call acted${lastNoted(attempt)}`;
   return { kind: 'park', reason: 'permanent', error: { name: 'Permanent', message, ...quoting(lastError) } };
 }

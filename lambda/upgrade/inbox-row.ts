@@ -14,6 +14,10 @@ export function upgradeRow(row: Fields): Fields {
   return {
     ...row,
     lastError: { ...lastError, ...kindsInMessage(String(lastError['message']), String(row['type'])) },
+    // Up to 0.23.1, a row did not say whether `Permanent` came from a step. A cause suggests that a call failed.
+    ...(row['status'] === 'parked' &&
+      lastError['name'] === 'Permanent' &&
+      'causes' in lastError && { awaitsRedrive: true }),
     // Before 0.2.0, only the last error said that an event's ID was ambiguous.
     ...(row['ambiguity'] === undefined && lastError['name'] === AMBIGUOUS_ID && { ambiguity: lastError }),
   };

@@ -20,7 +20,7 @@ export interface NamedCall {
   /** The inbox key of the event or message that made the call. */
   readonly by: string;
   readonly at: EpochMs;
-  /** Whether the step threw `Permanent`. */
+  /** Whether the step is one of the claim's `refusedSteps`. */
   readonly isRefused: boolean;
 }
 

@@ -53,8 +53,8 @@ async function sendToAll(run: Run, targets: readonly string[], publication: Publ
   const retry = <T>(write: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, write);
   const steps = createSteps(
     { ...deps, retry, checkpoint: invocation.checkpoint, findTwin: async () => undefined },
-    // A target that refuses a copy has not accepted it, so it is safe to send it again.
-    { ...claim, refusedSteps: undefined },
+    // Targets get each event at least once, so it is always safe to send it again.
+    { ...claim, openCalls: undefined, refusedSteps: undefined },
   );
   let leavesLock = false;
   const send = async (target: string): Promise<string> => {

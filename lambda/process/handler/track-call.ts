@@ -1,5 +1,5 @@
 /** Notes on the claim what a later attempt must know about a step's call. `check-calls.ts` acts on it. */
-import { isPermanent, RetryLater } from '../../core/handler/handler-errors.ts';
+import { isPermanent, isRetryLater, RetryLater } from '../../core/handler/handler-errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
 import { stepHash } from '../../core/inbox/named-calls.ts';
@@ -26,12 +26,14 @@ export interface Call {
   readonly change: ChangeName;
   /** Whether only its idempotency key keeps the call from acting twice. */
   readonly reliesOnKey: boolean;
+  /** Whether its function declares the key as a parameter. One that does not may still send a key, or may only read. */
+  readonly takesKey: boolean;
 }
 
 /** @throws RetryLater if a twin, or an attempt that crashed, may have made the call. The event is then parked. */
 export function trackCall({ clock, retryFor }: CallDeps, claim: Claim, call: Call): TrackedCall {
   const { openCalls, refusedSteps } = claim;
-  const { step, change, reliesOnKey } = call;
+  const { step, change, reliesOnKey, takesKey } = call;
   const isNew = reliesOnKey && openCalls?.has(step) === false;
   const crashedAt = isNew ? openCalls.get(ANY_STEP) : undefined;
   if (crashedAt !== undefined) {
@@ -49,7 +51,8 @@ export function trackCall({ clock, retryFor }: CallDeps, claim: Claim, call: Cal
     },
     fail(error) {
       if (isPermanent(error)) refusedSteps?.add(step);
-      if (!hadNoEffect(error)) return;
+      // A step with a key has an effect, and may have turned a 504 into `RetryLater`.
+      if (!hadNoEffect(error) || (takesKey && isRetryLater(error))) return;
       if (isFirstUse) openCalls.delete(step);
       if (!isPermanent(error) && openCalls?.has(step) !== true) claim.namedCalls?.own.delete(step);
     },

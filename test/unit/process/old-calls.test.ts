@@ -4,9 +4,10 @@ import { type Handler, hours, type MessageHandler, onceConsumer, RetryLater } fr
 import { aMailer } from '../../support/history/a-mailer.ts';
 
 type Kind = 'event' | 'message';
+type Step = 'keyed' | 'wrapped' | 'own-key' | 'looked-up' | 'none';
 
 /** An API that remembers a key for a day. Its first response is lost, and it is then down until `isUp`. */
-async function aPayout(kind: Kind, retryFor = hours(20), step: 'keyed' | 'looked-up' | 'none' = 'keyed') {
+async function aPayout(kind: Kind, retryFor = hours(20), step: Step = 'keyed') {
   const api = { isUp: false, payouts: 0, keys: new Map<string, number>(), error: new Error('socket hang up') };
   async function post(key: string): Promise<void> {
     if (!api.isUp && api.payouts > 0) throw api.error;
@@ -22,7 +23,9 @@ async function aPayout(kind: Kind, retryFor = hours(20), step: 'keyed' | 'looked
   };
   const pay: MessageHandler & Handler = async (_given: unknown, work: Parameters<MessageHandler>[1]) => {
     if (step === 'none') return post('');
-    await work.step<unknown>('pay', post, step === 'looked-up' ? { alreadyDone } : {});
+    const run =
+      step === 'wrapped' ? (...args: [string]) => post(...args) : step === 'own-key' ? () => post('p1') : post;
+    await work.step<unknown>('pay', run, step === 'looked-up' ? { alreadyDone } : {});
   };
   const m = await aMailer({ consumer: onceConsumer({ receipt: pay }, { retryFor }) });
   if (kind === 'event') m.release('paying', { on: { paid: pay }, retryFor });
@@ -183,19 +186,25 @@ describe('an event that is resent at hour 30', () => {
     return (await p.row()).status;
   }
 
-  it('is parked as unconfirmed if its keyed call may have acted', async () => {
-    const p = await aPayout('event');
+  it.each<[string, Step, Error?]>([
+    ['keyed call may have acted', 'keyed'],
+    ['step takes its key through a wrapper', 'wrapped'],
+    ["step uses the payment's ID as its key", 'own-key'],
+    ['keyed step threw RetryLater, which may have followed a 504', 'keyed', new RetryLater(3600, 'the API is down')],
+  ])('is parked as unconfirmed if its %s', async (_case, step, error) => {
+    const p = await aPayout('event', hours(20), step);
+    p.api.error = error ?? p.api.error;
     await p.start();
     await p.passHours(30);
 
     expect([await resent(p), p.api.payouts, (await p.reasons()).at(-1)]).toEqual(['parked', 1, 'unconfirmed']);
   });
 
-  it.each([
-    ['never connected', Object.assign(new Error('refused'), { code: 'ECONNREFUSED' })],
-    ['was postponed', new RetryLater(3600, 'quota')],
-  ])('runs if its call %s', async (_case, error) => {
-    const p = await aPayout('event');
+  it.each<[string, Step, Error]>([
+    ['call never connected', 'keyed', Object.assign(new Error('refused'), { code: 'ECONNREFUSED' })],
+    ['step takes no key, and only waited', 'own-key', new RetryLater(3600, 'no address yet')],
+  ])('runs if its %s', async (_case, step, error) => {
+    const p = await aPayout('event', hours(20), step);
     p.api.error = error;
     await p.start();
     await p.passHours(30);
@@ -203,7 +212,7 @@ describe('an event that is resent at hour 30', () => {
     expect(await resent(p)).toBe('processed');
   });
 
-  it('runs after a crash if its handler has no keyed step', async () => {
+  it('runs after a crash if its handler has no step', async () => {
     const p = await aPayout('event', hours(20), 'none');
     await p.start();
     await p.crash();

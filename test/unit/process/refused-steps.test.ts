@@ -1,7 +1,9 @@
 /** A step that throws `Permanent` may stand for a call that has acted, so only an operator runs it again. */
 import { expect, it } from 'vitest';
 import { type Handler, hours, Permanent } from '../../../lambda/oncehook.ts';
+import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
+import { twoReleases } from '../../support/releases/two-releases.ts';
 
 const refuse = (): Promise<never> => Promise.reject(new Permanent('the payout timed out, and has no key'));
 
@@ -77,4 +79,53 @@ it('a resend runs a handler that threw Permanent outside a step', async () => {
   await m.resend();
 
   expect([m.api.calls, (await m.row()).status]).toEqual([2, 'processed']);
+});
+
+it.each<[string, (step: Promise<unknown>) => Promise<unknown>]>([
+  ["turns the step's error into Permanent", (step) => step.catch(refuse)],
+  ["swallows the step's error", (step) => step.catch(() => {})],
+])('only a redrive repeats the call if the handler %s', async (_case, handle) => {
+  const m = await aRefusal((call) => async (_event, work) => {
+    await handle(work.step('pay', () => call().catch(() => Promise.reject(new Error('504')))));
+  });
+
+  await m.resend();
+  expect([m.api.calls, (await m.row()).status]).toEqual([1, 'parked']);
+
+  await m.run('dlq redrive --all --yes');
+  await m.pass(2);
+  expect([m.api.calls, (await m.row()).status]).toEqual([2, 'processed']);
+});
+
+it('a resend runs a handler that threw Permanent after its steps had finished', async () => {
+  const m = await aRefusal((call) => (_event, work) => work.step('read', async () => 1).then(call));
+
+  await m.resend();
+
+  expect((await m.row()).status).toBe('processed');
+});
+
+it.each([
+  ['a failed call waits for a redrive', { cause: new Error('504') }, 1],
+  ['no cause runs after a resend', {}, 2],
+])('an event that the previous release parked for a Permanent with %s', async (_case, options, afterResends) => {
+  let calls = 0;
+  const h = await twoReleases({
+    sources(api) {
+      const pay = async () => (++calls === 1 ? Promise.reject(new api.Permanent('timed out', options)) : undefined);
+      const paid: Handler = (_event, work) => work.step('pay', pay);
+      return api.defineSources({ ledger: { provider: api.hmac(SHOP), on: { paid } } });
+    },
+  });
+  await h.previous.deliver('ledger', { id: 'e1', type: 'paid' });
+
+  for (let resends = 0; resends < 2; resends += 1) {
+    await h.current.deliver('ledger', { id: 'e1', type: 'paid' });
+    await h.current.pass(hours(0.1));
+  }
+  expect(calls).toBe(afterResends);
+
+  await h.current.run('dlq redrive --all --yes');
+  await h.current.pass(hours(0.1));
+  expect(calls).toBe(2);
 });
