@@ -5,8 +5,9 @@ export const VERBATIM: unique symbol = /* @__PURE__ */ Symbol.for('oncehook.verb
 
 /**
  * Returns `text`, and allows its words in all this event's keys and names, even if one is "null".
- * Text from the event, `work.get`, `work.query` or a step's result is already allowed, so use this for other text, such
- * as a SQL result, a decoded value or a message's group. A value that is not a string allows nothing.
+ * A whole string from the event, `work.get`, `work.query` or a step's result is already allowed, although in an `alsoOnce`
+ * name only for "null". So use this for other text, such as a part of a string, a SQL result, a decoded value or a
+ * message's group. A value that is not a string allows nothing.
  *
  * Without it, an event is parked if an item's key, or the name of a step or of `alsoOnce`, contains `undefined`, `null`,
  * `NaN` or `[object …]`.
