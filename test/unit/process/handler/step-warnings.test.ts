@@ -42,7 +42,6 @@ describe.each<[string, Code]>([
   ['writes after an await', (work) => work.step('pay', () => none().then(() => work.write(DEBIT)))],
   ['emits', (work) => work.step('pay', async () => work.emit('paid', {}))],
   ['calls alsoOnce', (work) => work.step('pay', async () => work.alsoOnce('paid:1'))],
-  ['writes in alreadyDone', (work) => work.step('pay', none, { alreadyDone: async () => work.write(DEBIT) })],
   ['is inside another and writes', (work) => work.step('outer', async () => void (await writeInStep(work)))],
   [
     'triggers a listener that writes',
@@ -74,6 +73,15 @@ describe.each<[string, Code]>([
 });
 
 describe('work-in-step', () => {
+  it('parks a retry that skips an alreadyDone which wrote, and found the call', async () => {
+    const alreadyDone = (work: Parameters<Code>[0]) => async () => [work.write(DEBIT)];
+    const { receiver } = await deliver(
+      withRetry((work) => work.step<unknown>('pay', none, { alreadyDone: alreadyDone(work) })),
+    );
+
+    expect(receiver.outcomes.at(-1)?.error?.message).toContain('ran earlier, so this run lacks');
+  });
+
   it('changes no outcome, and is not enumerable', async () => {
     const { receiver } = await deliver(async (_event, work) => void (await writeInStep(work)));
 
@@ -194,7 +202,7 @@ describe('unused-step', () => {
   });
 });
 
-it.each([undefined, 0, '', true, 'tr_1'])('an alreadyDone that returns %j raises no warning', async (found) => {
+it.each([undefined, true, 'tr_1'])('an alreadyDone that returns %j raises no warning', async (found) => {
   const { ended } = await deliver(async (_event, work) => {
     await work.step<unknown>('pay', none, { alreadyDone: async () => found });
   });

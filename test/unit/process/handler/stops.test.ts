@@ -76,6 +76,14 @@ describe.each<[string, Code, RegExp]>([
     async (work) => void (await work.step<unknown>(LONGEST_NAME, none, { alreadyDone: async () => false })),
     /returned false.*Return undefined/,
   ],
+  [
+    'writes inside a step that has alreadyDone',
+    (work) => work.step(LONGEST_NAME, async () => work.write(add('b', 1)), { alreadyDone: none }),
+    /alreadyDone would skip.*#work-in-step/,
+  ],
+  ['returns a status of 500 with an error', async () => ({ status: 500, error: 'down' }), /status 500.*error-result/],
+  ['returns its write', async () => add('b', 1), /returned a write.*work\.write/],
+  ['returns a list of writes', async () => [add('b', 1)], /returned a write/],
 ])('code that %s', (_what, code, cause) => {
   it('commits nothing in a handler, and the stored error says what a redrive repeats', async () => {
     const receiver = await deliver(crediting(code));
@@ -114,6 +122,52 @@ it.each<[string, Code, string]>([
 ])('attempt and attemptMessage also stop code that %s', async (_what, code, outcome) => {
   expect(await attempt(crediting(code), { body: {} })).toMatchObject({ outcome });
   expect(await attemptMessage(onceConsumer(crediting(code)), { payload: {} })).toMatchObject({ outcome });
+});
+
+describe('alreadyDone', () => {
+  async function lookingUp(found: unknown) {
+    let calls = 0;
+    const step: Code = async (work) =>
+      void (await work.step<unknown>('pay', async () => ++calls, { alreadyDone: async () => found }));
+    return [(await attempt(crediting(step), { body: {} })).outcome, calls];
+  }
+
+  it.each<[string, unknown]>([
+    ['an empty list', []],
+    ['0', 0],
+    ['an empty string', ''],
+    ['an Error', new Error('down')],
+    ['a Response with 404', new Response(null, { status: 404 })],
+    ['a Response with 503', new Response(null, { status: 503 })],
+  ])('parks before the call if it returns %s', async (_what, found) => {
+    expect(await lookingUp(found)).toEqual(['permanent', 0]);
+  });
+
+  it.each<[unknown]>([[true], [[0]], [{ count: 0 }], [new Response()]])('skips the call for %o', async (found) => {
+    expect(await lookingUp(found)).toEqual(['committed', 0]);
+  });
+
+  it('permits a write inside its step if work-in-step is ignored', async () => {
+    const code: Code = (work) => work.step('pay', async () => work.write(add('b', 1)), { alreadyDone: none });
+
+    expect((await deliver(crediting(code), { ignoreWarnings: ['work-in-step'] })).items('accounts')).toHaveLength(2);
+  });
+});
+
+it.each([{ status: 500 }, { status: 500, error: null }, { status: 200, error: 'x' }, { Update: 'sent' }])(
+  'the result %j commits',
+  async (result) => {
+    expect((await deliver(crediting(async () => result))).items('accounts')).toEqual(CREDITED);
+  },
+);
+
+it('a returned write is only a result if error-result is ignored', async () => {
+  const receiver = await deliver(
+    crediting(async () => CREDIT),
+    { ignoreWarnings: ['error-result'] },
+  );
+
+  expect(receiver.items('accounts')).toEqual(CREDITED);
 });
 
 describe('the deprecated options', () => {

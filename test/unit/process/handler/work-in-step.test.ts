@@ -64,7 +64,7 @@ it.each(['write in the step', 'name in the step'] as const)(
   },
 );
 
-it('an event loses its write without a warning if alreadyDone skips the step, so the comparison covers all', async () => {
+it('an event loses its write without a warning if alreadyDone skips the step, but the first that writes is parked', async () => {
   const h = await aPayer();
   const paid: Handler = async (event, work) => {
     const pay = async (key: string): Promise<true> => {
@@ -81,9 +81,9 @@ it('an event loses its write without a warning if alreadyDone skips the step, so
   await h.pay('done', 'lost');
   await h.retry('lost');
 
-  expect([h.bank.paid, await h.balances()]).toEqual([['done', 'lost'], { done: 100 }]);
+  expect([h.bank.paid, await h.balances()]).toEqual([['done', 'lost'], {}]);
   expect(await h.adviceFor('lost')).toMatch(/^(?!.*warning).*status +processed/s);
-  expect(await h.adviceFor('done')).toContain('Even events without this warning may have lost the call');
+  expect(await h.adviceFor('done')).toMatch(/status +parked.*#work-in-step/s);
 });
 
 it.each([
