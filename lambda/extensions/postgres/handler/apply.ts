@@ -43,6 +43,7 @@ export async function applyInTransaction(
       deps.telemetry.warn(message, { source, eventId, warning });
     },
     followsRollback: claim.notes.followsRollback === true,
+    hasMessages: () => (applying?.messages.length ?? 0) > 0,
     onRollback: attempt.onRollback,
   };
   let report: RunReport | undefined;

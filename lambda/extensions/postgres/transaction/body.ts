@@ -64,8 +64,8 @@ export interface Run {
   readonly connection: Connection;
   readonly scope: Scope;
   readonly warn: Warn;
-  /** Whether an earlier run of the handler wrote, and was rolled back. */
-  readonly followsRollback: boolean;
+  /** Whether a handler that has returned without a SQL write may have skipped writes that were rolled back. */
+  readonly mustWrite: () => boolean;
   /** Checks the deadline. @throws once it has passed. */
   requireLease(): void;
   /** Closes the connection and drops the pool, so that the next transaction connects again. */
@@ -78,7 +78,7 @@ export interface Run {
  * @returns The body's result, and the transaction's ID if its commit must be verified.
  */
 export async function runBody<T>(
-  { connection, scope, warn, followsRollback, requireLease, reconnect }: Run,
+  { connection, scope, warn, mustWrite, requireLease, reconnect }: Run,
   tx: unknown,
   send: SqlQuery,
   body: Body<T>,
@@ -141,7 +141,7 @@ export async function runBody<T>(
     scope.enter('store');
     if (role !== undefined) await ownQuery("select set_config('role', $1, true)", [role]);
     followsHandler = true;
-    const fault = effects.judge(followsRollback);
+    const fault = effects.judge(mustWrite());
     if (fault === undefined) return value;
     // Run one more statement before reporting this failure. If the connection was lost or the transaction aborted, the
     // statement fails with that more useful error.

@@ -53,8 +53,10 @@ export async function runTransaction<T>(
     if (!logged.has(message) && !connection.ignoreWarnings.includes(warning)) observer?.warn(warning, message);
     logged.add(message);
   };
-  const followsRollback =
-    observer?.followsRollback === true && !connection.ignoreWarnings.includes('retry-wrote-nothing');
+  const mustWrite = (): boolean =>
+    observer?.followsRollback === true &&
+    observer.hasMessages?.() !== true &&
+    !connection.ignoreWarnings.includes('retry-wrote-nothing');
   const opened = connection.open();
   const requireLease = (): void => {
     if (scope.phase === 'ended' || clock.now() >= deadline) throw handlerTimeout();
@@ -83,12 +85,7 @@ export async function runTransaction<T>(
     if (scope.phase === 'ended') throw ROLLBACK;
     scope.enter('store');
     try {
-      seen.result = await runBody(
-        { connection, scope, warn, followsRollback, requireLease, reconnect },
-        tx,
-        query,
-        body,
-      );
+      seen.result = await runBody({ connection, scope, warn, mustWrite, requireLease, reconnect }, tx, query, body);
     } catch (error) {
       seen.failure = { error };
     }

@@ -27,6 +27,8 @@ export interface Observer {
   readonly warn: Warn;
   /** Whether an earlier run of the handler wrote, and was rolled back. */
   readonly followsRollback: boolean;
+  /** Whether this run has emitted a message, which shows that it did not skip the event. */
+  hasMessages?(): boolean;
   /** Called if this run wrote, and is not known to have committed. */
   onRollback(): void;
 }

@@ -92,6 +92,19 @@ it('an unpaid event leaves its name to the payment, which is applied once', asyn
   expect((await pglite.query('table log')).rows).toHaveLength(1);
 });
 
+it.each([
+  ['commits if it emits a message', true, 'processed'],
+  ['is parked if it does nothing', false, 'parked'],
+])('a retry without SQL writes after a rollback %s', async (_case, declines, outcome) => {
+  const handler = db.handler(async (_event, work) => {
+    if (work.attempt === 1)
+      await work.tx.query('insert into log values (1)').then(() => Promise.reject(new Error('503')));
+    if (declines) work.emit('declined', {});
+  });
+
+  expect(await deliver(handler)).toMatchObject({ outcome, rows: 0 });
+});
+
 it('a SQL consumer that returns an Error is rolled back', async () => {
   const consumer = db.consumer(insertThen(async () => new Error('no mail')));
 
