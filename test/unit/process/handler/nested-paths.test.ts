@@ -44,6 +44,9 @@ it.each([
   ['invoice.paid', true],
   ['plan.changed', true],
   ['purse purse.absent', true],
+  ['purse purse.cents', false],
+  ['lines lines[0]', false],
+  ['lines lines.length', true],
 ])('in attempt(), reading %s commits: %s', async (names, commits) => {
   const { outcome } = await attempt(
     reading(...names.split(' ')),
