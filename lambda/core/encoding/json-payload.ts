@@ -34,6 +34,19 @@ function refuseLoss(member: unknown, key: string, holder: object): void {
   if (loss !== undefined) throw new TypeError(`${key === '' ? 'it' : `"${cutText(key, 40)}"`} is ${loss}`);
 }
 
+/** Classes whose data is in no enumerable field. */
+const OPAQUE = [
+  'RegExp',
+  'URLSearchParams',
+  'Headers',
+  'FormData',
+  'Request',
+  'Response',
+  'Blob',
+  'File',
+  'ArrayBuffer',
+];
+
 /** Says what a value is and how to fix it, if JSON would write it as `null` or `{}`. */
 function describeLoss(value: unknown): string | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : `${value}; pass a finite number or null`;
@@ -44,5 +57,7 @@ function describeLoss(value: unknown): string | undefined {
   if (tag === 'Date' && Number.isNaN(Number(value))) return 'an invalid Date; pass a valid one or null';
   if (tag === 'Set') return 'a Set; pass [...set]';
   if (tag === 'Map') return 'a Map; pass Object.fromEntries(map)';
+  if (tag === 'Error' && Object.keys(value).length === 0) return 'an Error; pass its message';
+  if (OPAQUE.includes(tag)) return `an instance of ${tag}; pass a string or a plain object`;
   return /(Iterator|Generator|Iterator Helper)$/.test(tag) ? 'an iterator; pass an array' : undefined;
 }

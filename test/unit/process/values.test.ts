@@ -85,6 +85,10 @@ describe('a message', () => {
     ['a Map', new Map([['a', 1]])],
     ['an iterator', new Map([['a', 1]]).values()],
     ['a promise', Promise.resolve(1)],
+    ['an Error', new Error('declined')],
+    ['an instance of URLSearchParams', new URLSearchParams('a=1')],
+    ['an instance of RegExp', /a/],
+    ['an instance of Headers', new Headers({ a: '1' })],
   ])('that contains %s parks its event', async (kind, value) => {
     const message = expect.stringMatching(new RegExp(`"total" is ${kind}.*finished steps$`));
 
@@ -93,6 +97,12 @@ describe('a message', () => {
       payloads: [],
     });
     expect((await emitting(value)).outcome.kind).toBe('parked');
+  });
+
+  it('can contain an error that has fields of its own', async () => {
+    const { outcome } = await emitting({ error: Object.assign(new Error('declined'), { code: 'card' }), none: {} });
+
+    expect(outcome.kind).toBe('processed');
   });
 
   it('can contain a collection that has toJSON, or that was converted', async () => {
