@@ -1,6 +1,6 @@
 /** The error of an event whose order is in doubt, and the warning for a superseded one. */
 import { holderKeyOf, type SequenceConflict } from '../core/inbox/sequence.ts';
-import { compareSequences, isInSeconds } from '../core/inbox/sequence-number.ts';
+import { compareSequences, isInSeconds, isWithinSecond } from '../core/inbox/sequence-number.ts';
 import { type FailureSummary, summarise } from '../core/outcome.ts';
 import type { Attempt } from './store.ts';
 
@@ -10,15 +10,19 @@ const TIE =
 const SECONDS_AFTER_MILLISECONDS =
   'order.sequence looks like seconds, but the stored one like milliseconds, so this event would be skipped although it is not older. Multiply the seconds by 1000, and redrive, which runs the handler again';
 
+const SAME_SECOND =
+  'order.sequence looks like seconds, and the stored one like milliseconds within that second, so either may be newer. If your data is current, discard this. Otherwise multiply by 1000, add 999 for this event, and redrive';
+
 const MILLISECONDS_AFTER_SECONDS =
   'order.sequence looks like milliseconds, but the stored one like seconds, so this event would be applied although it is not newer. Return milliseconds from every rule, and discard this event, which a redrive would park again';
 
 /** Builds the error with which an event in doubt is parked. */
 export function explainDoubt({ key, sequence, last }: SequenceConflict): FailureSummary {
+  const ofSeconds = isWithinSecond(last.sequence, sequence) ? SAME_SECOND : SECONDS_AFTER_MILLISECONDS;
   const [name, problem] =
     compareSequences(sequence, last.sequence) === 0
       ? ['OrderTie', TIE]
-      : ['MixedUnits', isInSeconds(sequence) ? SECONDS_AFTER_MILLISECONDS : MILLISECONDS_AFTER_SECONDS];
+      : ['MixedUnits', isInSeconds(sequence) ? ofSeconds : MILLISECONDS_AFTER_SECONDS];
   const message = `${problem}. The last event is ${holderKeyOf(key, last)}`;
   return summarise(Object.assign(new Error(message), { name, stack: '' }));
 }

@@ -30,6 +30,13 @@ export const isInMilliseconds = (sequence: string): boolean => /^\d{13}\b/.test(
 /** Whether the sequence looks like a time without a fraction of a second, in either unit. */
 export const isWholeSeconds = (sequence: string): boolean => /^\d{10}(000)?$/.test(sequence);
 
+/** Whether a time in milliseconds lies after the start of a time in seconds, but within it. Either may then be newer. */
+export const isWithinSecond = (milliseconds: string, seconds: string): boolean =>
+  isInSeconds(seconds) &&
+  isInMilliseconds(milliseconds) &&
+  milliseconds.startsWith(seconds) &&
+  !isWholeSeconds(milliseconds);
+
 function scale(sequence: string): bigint {
   const [whole, decimals = ''] = sequence.split('.');
   return BigInt(`${whole}${decimals.padEnd(SCALE, '0')}`);

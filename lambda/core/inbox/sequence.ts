@@ -10,7 +10,7 @@
 import type { ChangeName } from './change-name.ts';
 import { inboxKey, sequenceKey, sourceOfMessage } from './inbox-key.ts';
 import type { EventOrder } from './order.ts';
-import { compareSequences, isInMilliseconds, isInSeconds, isWholeSeconds } from './sequence-number.ts';
+import { compareSequences, isInMilliseconds, isInSeconds, isWholeSeconds, isWithinSecond } from './sequence-number.ts';
 import { forTenant, splitTenant } from './tenant-keys.ts';
 
 /** One sequence that an event takes part in. */
@@ -80,6 +80,8 @@ export function judgeSequence(
     return order.tie === 'park' ? 'tie' : 'stale';
   };
   const found = compare(order.sequence, stored.sequence);
+  if (isWithinSecond(stored.sequence, order.sequence) && order.tie !== 'drop' && stored.holder !== holder)
+    return 'mixed-units';
   if (isInSeconds(order.sequence) && isInMilliseconds(stored.sequence))
     return compare(`${order.sequence}000`, stored.sequence) === found ? found : 'mixed-units';
   if (isInMilliseconds(order.sequence) && isInSeconds(stored.sequence) && stored.holder !== holder)

@@ -33,6 +33,22 @@ it.each([TEXT, '2026-11-30T10:00:00.000123Z'])('a newer time in seconds is parke
   expect(await sendBoth(first, SECONDS + 60)).toEqual({ outcome: 'parked', warnings: [] });
 });
 
+it('a time in seconds is parked after one in milliseconds within that second, and the advice applies it', async () => {
+  const h = await aLedger({ isOff: true });
+  h.release('mixed', { on: { paid: orderedBy(1, credit(1)) } });
+  for (const [id, at] of Object.entries({ first: SECONDS * 1000 + 123, older: SECONDS - 1, second: SECONDS }))
+    await h.deliver(id, 'paid', { at }, 'ledger');
+  const message = expect.stringMatching(/either may be newer.*add 999.* ledger#first$/);
+  expect(await h.json('inbox list')).toMatchObject([{ eventId: 'second', lastError: { name: 'MixedUnits', message } }]);
+  const order = { resource: () => 'repository', sequence: () => SECONDS * 1000 + 999 };
+  h.release('fixed', { on: { paid: { order, handle: credit(1) } } });
+
+  await h.run('dlq redrive --all --yes');
+  await h.workAll();
+
+  expect(await h.balances()).toEqual({ first: 1, second: 1 });
+});
+
 it.each([
   [SECONDS, SECONDS - 60],
   [TEXT, (SECONDS - 60) * 1000],
