@@ -119,6 +119,12 @@ it.each([
   });
 });
 
+it.each(['', 'a:', 'api:'])('a secret that follows "%s" in Base64 is replaced', async (user) => {
+  const encoded = btoa(`${user}${await read('sk_live_b64b64b64')}:`);
+
+  expect(describeFailure(`Basic ${encoded}`, undefined).message).toMatch(/^Basic .{0,6}\[redacted\].{0,5}$/);
+});
+
 it('a secret is replaced before the message is cut, and after it has left the cache', async () => {
   const value = await read(`sk_${'7'.repeat(400)}`);
   secretCache().clear();
