@@ -41,6 +41,18 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     await protocol.stage.put('inbox', { ...row, status: 'cleared', history: [] });
   };
 
+  it('parks the twin of an event whose step threw Permanent, and the name stays free for a handler without that step', async () => {
+    const { process, stage } = await make();
+    const paying = creditOnce('invoice 7', (_event, work) =>
+      work.step('pay', () => Promise.reject(new Permanent('504'))),
+    );
+    await process(snapshot, paying);
+
+    expect(await process(thin, paying)).toMatchObject({ kind: 'parked', reason: 'unconfirmed' });
+    await process(anEvent({ eventId: 'third' }), creditOnce());
+    expect(await stage.items('accounts')).toEqual(ONCE);
+  });
+
   it.each([
     ['snapshot first', snapshot, thin],
     ['thin first', thin, snapshot],
