@@ -98,8 +98,8 @@ export function describeFacts(title: string, openBooks: () => Promise<Books>): v
         { a: -10 },
       ],
       [
-        'three sessions with an empty ID',
-        ['a', 'b', 'c'].map((shop) => ({ ...A, shop, order: '' })),
+        'three sessions with a placeholder for their ID',
+        ['a', 'b', 'c'].map((shop) => ({ ...A, shop, order: 'none' })),
         ['parked', 'parked'],
         { a: 100 },
         { a: 100 },

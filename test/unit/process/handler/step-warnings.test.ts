@@ -74,10 +74,9 @@ describe.each<[string, Code]>([
 
 describe('work-in-step', () => {
   it('parks a retry that skips an alreadyDone which wrote, and found the call', async () => {
-    const alreadyDone = (work: Parameters<Code>[0]) => async () => [work.write(DEBIT)];
-    const { receiver } = await deliver(
-      withRetry((work) => work.step<unknown>('pay', none, { alreadyDone: alreadyDone(work) })),
-    );
+    const code: Code = (work) => work.step<unknown>('pay', none, { alreadyDone: async () => [work.write(DEBIT)] });
+
+    const { receiver } = await deliver(withRetry(code));
 
     expect(receiver.outcomes.at(-1)?.error?.message).toContain('ran earlier, so this run lacks');
   });
