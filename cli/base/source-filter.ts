@@ -30,7 +30,7 @@ export function splitSourceFilter(filter: SourceFilter): {
 } {
   const { source, tenant = filter.tenant } = filter.source === undefined ? NO_SOURCE : splitTenant(filter.source);
   if (tenant !== (filter.tenant ?? tenant))
-    throw new UserError('The source names a different tenant than --tenant does. Name one tenant.');
+    throw new UserError('The source names a different tenant than the tenant filter does. Name one tenant.');
   return { source, tenant };
 }
 

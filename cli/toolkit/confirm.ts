@@ -23,8 +23,8 @@ export interface AuditInfo {
 }
 
 /** The maximum lengths of a recorded reason and operator name, in characters. */
-const MAX_REASON_CHARACTERS = 300;
-const MAX_NAME_CHARACTERS = 100;
+export const MAX_REASON_CHARACTERS = 300;
+export const MAX_NAME_CHARACTERS = 100;
 
 /** @throws UserError if the reason or the operator name is blank or too long. */
 export function requireAuditInfo({ by, reason }: AuditInfo): void {

@@ -24,14 +24,14 @@ import { slotOf } from '../../records/messages.ts';
 import type { EventFilter } from '../../records/search-history.ts';
 import { findEvent } from '../../records/show-event.ts';
 import { findMatchingMessages, findMessagesBeside } from '../../records/unfinished-messages.ts';
-import { requireAuditInfo } from '../../toolkit/confirm.ts';
 import { createPace, DEFAULT_RATE } from '../../toolkit/pace.ts';
-import { PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
+import { eventLinks } from '../event-links.ts';
+import { EVENT, PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
 
 /** The most events that one request can select, so that retrying them takes under a minute. The CLI has no limit. */
 const MAX_SELECTED = 1000;
 
-/** The console's routes for `events retry`, `events park`, `pause` and `resume`. */
+/** The console's routes for `events retry`, `events park`, `pause` and `resume`, and for the commands that it only suggests. */
 export function controlRoutes(connect: () => Promise<{ readonly deployment: Deployment }>, clock: Clock): Hono {
   const app = new Hono();
   const open = async (command: 'retry' | 'park') =>
@@ -42,6 +42,10 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
     return services;
   }
 
+  app.get('/event-links', async (c) => {
+    const { source, eventId } = parse(EVENT, c.req.query());
+    return c.json(eventLinks(source, eventId, (await connect()).deployment.dashboardUrl));
+  });
   app.get('/waiting-events', async (c) => {
     const filter = filterOf(c.req.query());
     const commands = commandsFor(filter, 'events');
@@ -69,7 +73,6 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   });
   app.post('/park', async (c) => {
     const { keys, queue, ...decision } = await parseBody(PARK, c.req);
-    requireAuditInfo(decision);
     if (queue !== undefined) {
       const createAction = (services: EventServices) => createParkMessage(services, decision);
       return c.json(await actOnMessages('park', await openMessages(), keys, createAction));
@@ -84,7 +87,6 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   });
   app.post('/pause', async (c) => {
     const decision = await parseBody(PAUSE, c.req);
-    requireAuditInfo(decision);
     return c.json({ runningMs: await pauseWorker((await connect()).deployment, clock, decision) });
   });
   app.post('/resume', async (c) => c.json({ wasPaused: await resumeWorker((await connect()).deployment, clock) }));

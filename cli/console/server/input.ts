@@ -6,6 +6,7 @@ import { TENANT_ID } from '../../base/known-source.ts';
 import { MAX_SAMPLE_DELIVERIES, PERIODS, type Period } from '../../base/views.ts';
 import { EVENT_STATUSES } from '../../records/event-summary.ts';
 import { MESSAGE_STATUSES } from '../../records/messages.ts';
+import { MAX_NAME_CHARACTERS, MAX_REASON_CHARACTERS } from '../../toolkit/confirm.ts';
 import { parseName, parseTime, parseType } from '../../toolkit/filter-values.ts';
 
 /** Longer than any provider's ID, and short enough for a DynamoDB key. */
@@ -14,6 +15,8 @@ const MAX_TEXT_BYTES = 1000;
 const anyText = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES, `use at most ${MAX_TEXT_BYTES} bytes`));
 const text = v.pipe(anyText, v.nonEmpty('a value is required'));
 const words = v.pipe(v.string(), v.trim(), text);
+const atMost = (most: number) => v.pipe(words, v.maxLength(most, `use at most ${most} characters`));
+const AUDIT = { by: atMost(MAX_NAME_CHARACTERS), reason: atMost(MAX_REASON_CHARACTERS) };
 /** Applies one of the CLI's filter parsers. */
 const filter = <Value>(parseValue: (text: string) => Value) =>
   v.pipe(
@@ -77,16 +80,15 @@ export const REDRIVE = v.strictObject({
 export const DISCARD = v.strictObject({
   keys,
   queue: v.optional(messageQueue),
-  by: words,
-  reason: words,
+  ...AUDIT,
   possiblyApplied: flag,
 });
 
 export const RETRY = v.strictObject({ keys, queue: consumerQueue });
 
-export const PARK = v.strictObject({ keys, queue: consumerQueue, by: words, reason: words });
+export const PARK = v.strictObject({ keys, queue: consumerQueue, ...AUDIT });
 
-export const PAUSE = v.strictObject({ by: words, reason: words });
+export const PAUSE = v.strictObject(AUDIT);
 
 export const SAMPLE = v.strictObject({
   source: text,
@@ -103,7 +105,8 @@ export function parse<Schema extends v.GenericSchema>(schema: Schema, input: unk
   const result = v.safeParse(schema, input);
   if (result.success) return result.output;
   const [issue] = result.issues;
-  throw new HTTPException(400, { message: `Invalid ${v.getDotPath(issue) ?? 'request'}: ${issue.message}.` });
+  const field = v.getDotPath(issue) ?? 'request';
+  throw new HTTPException(400, { message: `Invalid ${field === 'by' ? 'name' : field}: ${issue.message}.` });
 }
 
 export const parseBody = async <Schema extends v.GenericSchema>(

@@ -5,8 +5,9 @@ import { PauseBar } from './components/pause.tsx';
 import { SearchBox } from './components/search-box.tsx';
 import { Empty, Loaded } from './components/states.tsx';
 import { ThemeSelect } from './components/theme-select.tsx';
-import { href, useRoute, type ViewProps } from './route.ts';
-import { useResource } from './use-resource.ts';
+import { NO_RESPONSE } from './request.ts';
+import { href, useRoute, useScrollRestoration, type ViewProps } from './route.ts';
+import { IsDisconnected, SESSION_PATH, useResource } from './use-resource.ts';
 import { Deliveries } from './views/deliveries.tsx';
 import { EventView } from './views/event.tsx';
 import { Events } from './views/events.tsx';
@@ -40,7 +41,7 @@ const EMULATOR_VIEWS: readonly View[] = [
 const SESSION_REFRESH_MS = 5000;
 
 export function App(): VNode {
-  const resource = useResource<Session>('api/session', SESSION_REFRESH_MS);
+  const resource = useResource<Session>(SESSION_PATH, SESSION_REFRESH_MS);
   const session = resource.data;
   const { view, query } = useRoute();
   const views = session?.hasEmulator ? [...VIEWS, ...EMULATOR_VIEWS] : VIEWS;
@@ -54,9 +55,17 @@ export function App(): VNode {
     previous.current = view;
     // Move the focus to the new view. The clicked link has disappeared, which would send keyboard users back to the top
     // of the page.
-    if (document.activeElement === document.body) main.current?.focus();
-    scrollTo(0, 0);
+    if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [view, current]);
+  useScrollRestoration(view);
+  useEffect(() => {
+    function checkSession(event: Event): void {
+      if (event instanceof CustomEvent && event.detail !== SESSION_PATH && resource.error === undefined)
+        resource.reload();
+    }
+    addEventListener(NO_RESPONSE, checkSession);
+    return () => removeEventListener(NO_RESPONSE, checkSession);
+  }, [resource]);
 
   return (
     <>
@@ -92,16 +101,21 @@ export function App(): VNode {
         </nav>
       </header>
       <main ref={main} tabIndex={-1}>
-        {session === undefined ? (
-          <Loaded resource={resource}>{() => null}</Loaded>
-        ) : current === undefined ? (
+        <Loaded
+          resource={resource.error === undefined ? resource : { ...resource, error: `Disconnected. ${resource.error}` }}
+        >
+          {() => null}
+        </Loaded>
+        {session === undefined ? null : current === undefined ? (
           <Empty title="Page not found">
             <a href={href('overview')}>Go to the overview</a>
           </Empty>
         ) : (
-          <PauseBar session={session}>
-            {(control) => <current.Component session={session} query={query} pauseControl={control} />}
-          </PauseBar>
+          <IsDisconnected.Provider value={resource.error !== undefined}>
+            <PauseBar session={session}>
+              {(control) => <current.Component session={session} query={query} pauseControl={control} />}
+            </PauseBar>
+          </IsDisconnected.Provider>
         )}
       </main>
     </>

@@ -1,7 +1,16 @@
-/** Calls the console server. Rejects with a message for the operator. */
-export async function request(path: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(path, init).catch(() => {
-    throw new Error('The console server is not responding. Start it again and open the new URL.');
+/** Dispatched on `window` when a request gets no response. */
+export const NO_RESPONSE = 'oncehook-no-response';
+
+/**
+ * Calls the console server. Rejects with a message for the operator.
+ *
+ * @param timeoutMs An action has none, because it may still take effect after one.
+ */
+export async function request(path: string, init: RequestInit, timeoutMs?: number): Promise<Response> {
+  const signals = [init.signal ?? [], timeoutMs === undefined ? [] : AbortSignal.timeout(timeoutMs)].flat();
+  const response = await fetch(path, { ...init, signal: AbortSignal.any(signals) }).catch(() => {
+    if (init.signal?.aborted !== true) dispatchEvent(new CustomEvent(NO_RESPONSE, { detail: path }));
+    throw new Error('The console server is not responding. If it has stopped, start it again and open the new URL.');
   });
   if (!response.ok) throw new Error(await response.text());
   return response;

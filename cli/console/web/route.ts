@@ -30,3 +30,30 @@ export function useRoute(): { readonly view: string; readonly query: Query } {
   const query = useMemo(() => Object.fromEntries(new URLSearchParams(search)), [search]);
   return { view, query };
 }
+
+/** How long a restored view may take to load its content. */
+const RESTORE_MS = 5000;
+
+/** Starts a new view at the top, and returns to the position of one that Back reaches, once its content has loaded. */
+export function useScrollRestoration(view: string): void {
+  useLayoutEffect(() => {
+    const save = (): void => history.replaceState({ scrollY }, '');
+    // Every way to leave a view starts with one of these.
+    const listening = new AbortController();
+    for (const type of ['click', 'submit']) addEventListener(type, save, { capture: true, signal: listening.signal });
+    history.scrollRestoration = 'manual';
+
+    const wanted = Number(history.state?.scrollY ?? 0);
+    const growth = new ResizeObserver(() => {
+      scrollTo(0, wanted);
+      if (scrollY >= wanted) growth.disconnect();
+    });
+    growth.observe(document.body);
+    const timer = setTimeout(() => growth.disconnect(), RESTORE_MS);
+    return () => {
+      listening.abort();
+      growth.disconnect();
+      clearTimeout(timer);
+    };
+  }, [view]);
+}

@@ -1,4 +1,5 @@
-import { useEffect, useState } from 'preact/hooks';
+import { createContext } from 'preact';
+import { useContext, useEffect, useState } from 'preact/hooks';
 import { REFRESH_HEADER } from '../../base/views.ts';
 import { messageOf, request } from './request.ts';
 
@@ -8,6 +9,14 @@ export interface Resource<Data> {
   readonly error?: string;
   reload(): void;
 }
+
+/** While the session has an error, that is the only one shown. */
+export const IsDisconnected = createContext(false);
+
+export const SESSION_PATH = 'api/session';
+
+/** A search can read many pages. The session reads nothing once it is connected, so it shows a hang early. */
+const timeoutMsOf = (path: string): number => (path === SESSION_PATH ? 10_000 : 60_000);
 
 const readJson = (response: Response) => response.json();
 
@@ -35,7 +44,7 @@ export function useResource<Data>(
     async function load(): Promise<void> {
       let delayMs = refreshMs;
       try {
-        const response = await request(url, { signal });
+        const response = await request(url, { signal }, timeoutMsOf(url));
         if (delayMs !== undefined) delayMs = Math.max(delayMs, Number(response.headers.get(REFRESH_HEADER)));
         const data = await read(response);
         if (!signal.aborted) setState({ path, data });
@@ -56,5 +65,7 @@ export function useResource<Data>(
     };
   }, [path, refreshMs, read, reloads]);
 
-  return { ...(state.path === path && state), reload: () => setReloads((count) => count + 1) };
+  const { error, ...loaded } = state.path === path ? state : { error: undefined };
+  const shown = useContext(IsDisconnected) || error === undefined ? loaded : { ...loaded, error };
+  return { ...shown, reload: () => setReloads((count) => count + 1) };
 }

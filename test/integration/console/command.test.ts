@@ -18,7 +18,12 @@ let aws: LocalAws;
 let browser: Browser;
 beforeAll(async () => {
   browser = await launchBrowser();
-  aws = await startTestAws({ console: true, stateFile, entry: join(import.meta.dirname, 'webhooks.ts') });
+  aws = await startTestAws({
+    console: true,
+    stateFile,
+    entry: join(import.meta.dirname, 'webhooks.ts'),
+    context: { history: 'false' },
+  });
   await deliver(aws, 'evt_paid', 'invoice.paid', 'cus_1');
   await deliver(aws, 'evt_parked', 'charge.refunded', 'cus_2');
 });
@@ -44,7 +49,7 @@ async function openStack(route: string, { flags = [], without }: { flags?: strin
 it('the console on a deployed stack without history lists inbox events, and uses only read permissions', async () => {
   const { page, operator, stop } = await openStack('events');
 
-  await expectText(page.getByRole('main')).toMatch(/history: true .* parked evt_parked .* processed evt_paid/);
+  await expectText(page.getByRole('main')).toMatch(/history: false .* parked evt_parked .* processed evt_paid/);
   await search(page, 'evt_paid');
   await expectText(page.locator('.primary-cell a')).toBe('evt_paid');
   await click(page, 'Parked');

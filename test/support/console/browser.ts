@@ -72,7 +72,7 @@ export async function audit(page: Page, name: string): Promise<void> {
   const folder = process.env['SCREENSHOTS'];
   await page.evaluate(axe.source);
   for (const [width, colorScheme] of [
-    [390, 'dark'],
+    [375, 'dark'],
     [1280, 'light'],
   ] as const) {
     await page.setViewportSize({ width, height: 720 });
@@ -93,5 +93,8 @@ export async function audit(page: Page, name: string): Promise<void> {
       )
       .toEqual([]);
     expect.soft(await page.evaluate('document.documentElement.scrollWidth'), name).toBeLessThanOrEqual(width);
+    const cutTabs =
+      "[...document.querySelectorAll('nav a')].filter((tab) => tab.getBoundingClientRect().right > tab.parentNode.getBoundingClientRect().right).length";
+    expect.soft(await page.evaluate(cutTabs), name).toBe(0);
   }
 }

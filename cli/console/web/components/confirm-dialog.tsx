@@ -25,6 +25,12 @@ export function ConfirmDialog({ title, isDanger, onConfirm, onClose, children }:
 
   useLayoutEffect(() => dialog.current?.showModal(), []);
   useLayoutEffect(() => {
+    // The page behind the dialog has changed, so its question may be about other events.
+    const closeOnBack = (): void => void (isRunning || dialog.current?.close());
+    addEventListener('hashchange', closeOnBack);
+    return () => removeEventListener('hashchange', closeOnBack);
+  }, [isRunning]);
+  useLayoutEffect(() => {
     if (result !== undefined || error !== undefined) close.current?.focus();
   }, [result, error]);
 

@@ -61,7 +61,8 @@ function WaitingEvents({ sources, isCapped, queuedMessages, slots = [] }: Backlo
       <ul class="list">
         {sources.map((each) => {
           const { source, latestError: error } = each;
-          const status = error === null ? 'queued' : 'failed';
+          // A redriven event is queued, and still has the error of its last attempt.
+          const status = error === null || error.at < (each.oldestAt ?? '') ? 'queued' : 'failed';
           return (
             <Wait
               key={source}
@@ -70,7 +71,9 @@ function WaitingEvents({ sources, isCapped, queuedMessages, slots = [] }: Backlo
               noun="event"
               hrefOf={(eventId) => eventHref({ source: forTenant(source, error?.tenant), eventId })}
             >
-              <a href={href('events', { source, status })}>View {isWaiting(error) ? 'waiting' : status} events</a>
+              <a href={href('events', { source, status })}>
+                View {status === 'failed' && isWaiting(error) ? 'waiting' : status} events
+              </a>
             </Wait>
           );
         })}

@@ -64,6 +64,13 @@ export function Events({ session, query }: ViewProps): VNode {
     navigate('events', { ...filters, cursor: page.data?.cursor });
   }
 
+  // A waiting event can be parked before its list is opened, or while it is.
+  const isEmpty = page.data?.events.length === 0 && (page.data.cursor ?? cursor) === undefined;
+  const hasNoneWaiting = isEmpty && (filters['status'] === 'failed' || filters['status'] === 'queued');
+  const parked = useResource<EventPage>(
+    hasNoneWaiting ? withQuery('api/events', { ...filters, status: 'parked' }) : undefined,
+  ).data?.events;
+
   const waiting = useWaitingFilters(filters, page.data?.events ?? []);
   const actions = (
     <>
@@ -110,6 +117,13 @@ export function Events({ session, query }: ViewProps): VNode {
         <Loaded resource={page}>
           {({ events, cursor: next, searchedTo }) => {
             if (events.length > 0) return <EventTable label="Events" events={events} showsErrors />;
+            if (parked !== undefined && parked.length > 0)
+              return (
+                <>
+                  <p class="card-text">No matching event is {filters['status']}, but these are parked.</p>
+                  <EventTable label="Parked events" events={parked} showsErrors />
+                </>
+              );
             if (searchedTo !== undefined)
               return (
                 <Empty title={page.isPaused ? 'Search paused' : 'Searching…'}>

@@ -1,3 +1,4 @@
+import { KEPT_DELIVERIES } from '../../../../cli/base/kept-deliveries.ts';
 import { isProbeType } from '../../../../cli/base/probe-type.ts';
 import type { Delivery } from '../../../../cli/base/views.ts';
 import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE } from '../../../../lambda/contract.ts';
@@ -11,9 +12,6 @@ export interface DeliveryLog {
   /** The count of each outcome, in order of first appearance. */
   counts(): Readonly<Record<string, number>>;
 }
-
-/** The number of deliveries to keep. The console's Events view shows older events. */
-const KEPT = 100;
 
 export function createDeliveryLog(logs: LogFeed): DeliveryLog {
   const seen: Delivery[] = [];
@@ -33,7 +31,7 @@ export function createDeliveryLog(logs: LogFeed): DeliveryLog {
       isEvent: entry.fields?.[LOG_FIELDS.message] === OUTCOME_MESSAGE,
       at: typeof timestamp === 'string' ? timestamp : new Date().toISOString(),
     });
-    seen.length = Math.min(seen.length, KEPT);
+    seen.length = Math.min(seen.length, KEPT_DELIVERIES);
     counts.set(line.outcome, (counts.get(line.outcome) ?? 0) + 1);
   };
   for (const entry of logs.entries) note(entry);
