@@ -23,6 +23,9 @@ const servers = useServers();
 /** The value of `secret('app')` in tests. */
 const SECRET = 'app';
 
+/** Each command has its own reason, or it would count as a repeat. */
+let commands = 0;
+
 /** Creates a `db.route` route that adds one account per run, and the receivers that forward to it. */
 async function aRoute(
   { ambient, fromPg, postgres } = currentPostgres as typeof previousPostgres,
@@ -86,7 +89,7 @@ async function aStack(sources: Sources, laterMs = 0) {
     anOperator: stack.operate,
     send: (id = 'e1') => stack.deliver(id).then(() => stack.workAll()),
     async operate(command: string) {
-      const { code, notes } = await stack.run(`${command} shop e1 --reason test --yes`);
+      const { code, notes } = await stack.run(`${command} shop e1 --reason test${++commands} --yes`);
       expect(code, notes).toBe(0);
       await stack.workAll();
     },
