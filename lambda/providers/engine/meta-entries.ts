@@ -1,8 +1,5 @@
 /**
  * Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`.
- *
- * WhatsApp's `contacts` are not reduced to the sender's entry. A source's `id` function reads the body, so that could
- * change an event's ID.
  */
 
 import { isRecord } from '../../core/unknown-value.ts';
@@ -44,6 +41,33 @@ const withEntry = (change: unknown, entry: unknown): unknown =>
 
 const pick = (record: Record<string, unknown>, names: readonly string[]): Record<string, unknown> =>
   Object.fromEntries(names.filter((name) => name in record).map((name) => [name, record[name]]));
+
+/** Fewer contacts are left alone, because a source's `id` function can read them, and must keep its results. */
+const MAX_SHARED_CONTACTS = 100;
+
+const textsOf = (object: unknown): readonly unknown[] =>
+  isRecord(object) ? Object.values(object).filter((value) => typeof value === 'string') : [];
+
+/**
+ * Gives each event of a change with many contacts only those that its message or status names, or the work would grow
+ * with the square of the change. The first event also gets the rest, so that a search of payloads finds them.
+ */
+export function withOwnContacts(events: readonly unknown[]): readonly unknown[] {
+  const contacts = valueAt(events[0], ['value', 'contacts']);
+  if (!Array.isArray(contacts) || contacts.length <= MAX_SHARED_CONTACTS) return events;
+  const byId = new Map(
+    contacts.toReversed().flatMap((contact) => textsOf(contact).map((id) => [id, contact] as const)),
+  );
+  const own = events.map((event) => {
+    const named = ['messages', 'statuses'].flatMap((list) => textsOf(valueAt(event, ['value', list, '0'])));
+    return [...new Set(named.flatMap((id) => byId.get(id) ?? []))];
+  });
+  const given = new Set(own.flat());
+  own[0] = [...(own[0] ?? []), ...contacts.filter((contact) => !given.has(contact))];
+  return events.map((event, n) =>
+    isRecord(event) && isRecord(event['value']) ? { ...event, value: { ...event['value'], contacts: own[n] } } : event,
+  );
+}
 
 /** The types of a messaging event, such as `messaging.postback` and `messaging`. */
 export function messagingTypes(event: unknown): readonly string[] | undefined {

@@ -1,6 +1,8 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { setFields } from '../../../cli/send/set-fields.ts';
-import { hmac } from '../../../lambda/oncehook.ts';
+import { hmac, meta } from '../../../lambda/oncehook.ts';
+import { eventsAt } from '../../../lambda/providers/engine/batch.ts';
+import { valueAt } from '../../../lambda/providers/engine/read-location.ts';
 import { receiverOf } from './a-source.ts';
 
 const preset = (body: 'json' | 'text' = 'json') =>
@@ -32,4 +34,39 @@ it('send --set names the nesting limit, for the body and for the value', () => {
   expect(setFields(Buffer.from(nested(500)), ['b=1'], false).body).toHaveLength(nested(500).length + 6);
   expect(() => setFields(Buffer.from(nested(100_000)), ['b=1'], false)).toThrow('more than 500 levels');
   expect(() => setFields(Buffer.from('{}'), [`b=${nested(50_000)}`], false)).toThrow('more than 500 levels');
+});
+
+describe('a WhatsApp change', () => {
+  const each = <Item>(length: number, make: (n: number) => Item) => Array.from({ length }, (_, n) => make(n));
+  const statuses = (count: number) => each(count, (n) => ({ id: `w${n}`, status: 'sent', recipient_id: `${n}` }));
+  const change = (value: object) => ({ entry: [{ id: '1', changes: [{ field: 'messages', value }] }] });
+  const contactsIn = (value: object) =>
+    eventsAt(meta(), change(value))?.map((event) => valueAt(event, ['value', 'contacts']));
+
+  // Each event copies `field`, `value`, `entry`, `statuses` and the other fields.
+  it.each([
+    [1000, 996, 200],
+    [1000, 997, 413],
+    [2000, 40_000, 413],
+  ])('with %i statuses and %i other fields gets %i', async (count, fields, status) => {
+    const { deliver } = await receiverOf(meta(), ['other']);
+    const others = Object.fromEntries(each(fields, (n) => [`f${n}`, 1]));
+
+    expect((await deliver(change({ statuses: statuses(count), ...others }))).statusCode).toBe(status);
+  });
+
+  it('gives each event all of 100 contacts', () => {
+    const contacts = each(100, (n) => ({ wa_id: `${n}` }));
+
+    expect(contactsIn({ statuses: statuses(2), contacts })).toEqual([contacts, contacts]);
+  });
+
+  it("gives each event its own of 101 contacts, and the first also those that are nobody's", () => {
+    const contacts = each(101, (n) => ({ wa_id: `${n}` }));
+
+    expect(contactsIn({ statuses: statuses(100), contacts })).toEqual([
+      [contacts[0], contacts[100]],
+      ...contacts.slice(1, 100).map((contact) => [contact]),
+    ]);
+  });
 });
