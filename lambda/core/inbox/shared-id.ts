@@ -68,7 +68,7 @@ const awaitsProvider = ({ status, nextAttemptAt }: InboxRow): boolean =>
   status === 'claimed' || status === 'cleared' || (status === 'failed' && nextAttemptAt === undefined);
 
 /** It is never hashed, however long it is, so that it always names the shared ID. */
-export const secondIdOf = (eventId: string, { digest }: Fingerprint): string => `${eventId}|${digest}`;
+export const secondIdOf = (eventId: string, { digest }: Pick<Fingerprint, 'digest'>): string => `${eventId}|${digest}`;
 
 /** Removes what {@link secondIdOf} has added. A provider's own ID can end in the same way. */
 export const withoutDigest = (eventId: string): string => eventId.replace(/\|[0-9a-f]{16}$/, '');

@@ -78,7 +78,7 @@ export function buildSave(
   const attributes: Readonly<Record<string, AttributeValue | undefined>> = {
     revision: { N: String(revision + 1) },
     record: encodeRecord(record),
-    [HISTORY.timeIndex]: { S: partition },
+    [HISTORY.timeIndex]: record.isMoved === true ? undefined : { S: partition },
     [HISTORY.indexSortKey]: { S: position },
     [HISTORY.ttlAttribute]: expiresAt === undefined ? undefined : { N: String(expiresAt) },
     [HISTORY.bodyIndex]: stringValue(bodyId),

@@ -55,6 +55,10 @@ export interface HistoryRecord {
   readonly bodyHash?: string | undefined;
   /** The digest of the event's fingerprint, if it has one; see `shared-record.ts`. */
   readonly fingerprint?: string | undefined;
+  /** Set while the key has the event's second ID, and the envelope its first; see `../set-aside.ts`. */
+  readonly isAside?: true | undefined;
+  /** Set if the event's record is now under another key. This one is in no index, and only stops late changes. */
+  readonly isMoved?: true | undefined;
   /** Set if the body is large or shared by a batch, and therefore stored separately. */
   readonly bodyId?: string | undefined;
   /** The key of the event's inbox row, if processing continued on a row with an ID from an earlier release. */
@@ -115,6 +119,18 @@ export const isEarly = ({ state, earlyUntil = epochMs(0) }: HistoryRecord, now: 
 /** Whether the record's TTL has passed. DynamoDB can take several days to delete an expired item. */
 export const hasExpired = ({ expiresAt }: HistoryRecord, now: EpochMs): boolean =>
   expiresAt !== undefined && expiresAt * 1000 <= now;
+
+/** Whether the record still describes an event. */
+export const isCurrent = (record: HistoryRecord, now: EpochMs): boolean =>
+  record.isMoved !== true && !hasExpired(record, now);
+
+/** What remains of a record whose event has another one. Its payload must be erased with the same write. */
+export const asMoved = (record: HistoryRecord, at: EpochMs): HistoryRecord => ({
+  ...withExpiry({ ...newRecord(record.key, record, record.days), state: 'finished' }, at),
+  revision: record.revision,
+  changedAt: at,
+  isMoved: true,
+});
 
 /** Starts the record's retention period at `from`, or suspends it while the event is unfinished. */
 export function withExpiry(record: HistoryRecord, from: EpochMs): HistoryRecord {

@@ -3,6 +3,7 @@
  *
  * Either can reach history before the inbox has decided which of them keeps the ID. Until then, the record describes the
  * one that created it. The holder of the row then takes the record, and the other event gets its own under its second ID.
+ * An ignored event makes no claim, so `../set-aside.ts` keeps its record.
  */
 import type { Holder } from '../../../core/event.ts';
 import type { HistoryChange } from './history-change.ts';

@@ -1,0 +1,68 @@
+/**
+ * Keeps the record of an event that has never claimed its ID, when another event's record needs that ID.
+ *
+ * Such a record is *set aside* under the event's second ID. Its envelope keeps the first ID, because only a claim can decide
+ * which event holds that. If the event then moves to its second ID, the record becomes an ordinary one. If the event takes
+ * the first ID instead, the record is retired.
+ *
+ * The records under second IDs are written first, and each write can be repeated, so a crash loses no payload or tombstone.
+ */
+import { OncehookError } from '../../core/errors.ts';
+import { secondIdOf } from '../../core/inbox/shared-id.ts';
+import type { Clock } from '../../core/ports.ts';
+import type { Envelope } from '../../core/queue/envelope.ts';
+import type { StoredPayload } from './adapters/history-item.ts';
+import type { HistoryTable } from './adapters/history-table.ts';
+import { asMoved, type HistoryRecord, isCurrent, withExpiry } from './records/history-record.ts';
+
+export interface SetAsideDeps {
+  readonly table: Pick<HistoryTable, 'read' | 'readPayload' | 'save'>;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+/**
+ * Prepares the handover of a record to another event.
+ *
+ * @returns `next` with the tombstone of its own event, if that has one.
+ * @throws OncehookError `STORE_CONFLICT`
+ */
+export async function exchange(
+  deps: SetAsideDeps,
+  previous: HistoryRecord,
+  next: HistoryRecord,
+): Promise<HistoryRecord> {
+  if (previous.state === 'ignored' || previous.erased !== undefined) await setAside(deps, previous);
+  const now = deps.clock.now();
+  const own = next.fingerprint && (await deps.table.read(secondIdOf(next.key, { digest: next.fingerprint })));
+  const aside = own && own.isAside === true && isCurrent(own, now) ? own : undefined;
+  if (aside !== undefined && aside.erased === undefined) await save(deps, asMoved(aside, now), 'erase');
+  // A changed retry can take over the row of an event that was claimed, and then has that event's data.
+  const mayBeRetry = previous.state === 'accepted' && previous.types[0] === next.types[0];
+  return withExpiry({ ...next, erased: aside?.erased ?? (mayBeRetry ? previous.erased : undefined) }, now);
+}
+
+async function setAside(deps: SetAsideDeps, record: HistoryRecord): Promise<void> {
+  if (record.fingerprint === undefined) return;
+  const key = secondIdOf(record.key, { digest: record.fingerprint });
+  const seen = await deps.table.read(key);
+  const isErased = record.erased !== undefined;
+  // An earlier try's copy stays, unless the event has been erased since.
+  if (seen !== undefined && isCurrent(seen, deps.clock.now()) && (!isErased || seen.erased !== undefined)) return;
+  const payload = isErased ? 'erase' : await deps.table.readPayload(record.key);
+  await save(deps, { ...record, key, revision: seen?.revision ?? 0, isAside: true }, payload);
+}
+
+async function save({ table }: SetAsideDeps, record: HistoryRecord, payload?: StoredPayload | 'erase'): Promise<void> {
+  if (!(await table.save(record, payload)))
+    throw new OncehookError('STORE_CONFLICT', 'the history record has changed', { retryable: true });
+}
+
+/** The payload of a record that was set aside, with the IDs that its event has since moved to. */
+export async function underSecondId(
+  { table }: SetAsideDeps,
+  key: string,
+  { eventId, idRule, earlierIds }: Envelope,
+): Promise<StoredPayload | undefined> {
+  const stored = await table.readPayload(key);
+  return stored && { ...stored, envelope: { ...stored.envelope, eventId, idRule, earlierIds } };
+}

@@ -1,0 +1,119 @@
+/** Two events with one ID stay apart although one of them has no handler, and so never claims the ID. */
+import { describe, expect, it } from 'vitest';
+import { toIso } from '../../../lambda/core/time.ts';
+import type { Handler } from '../../../lambda/oncehook.ts';
+import { SHOP } from '../../support/flows/a-receiver.ts';
+import { createManualClock } from '../../support/manual-clock.ts';
+import { applied, count, oneSource, SECOND_PARKED, type Sent } from '../../support/releases/one-source.ts';
+import { addTo } from '../../support/releases/two-releases.ts';
+
+const AT = toIso(createManualClock().now());
+const order = (type: string): Sent => ({ body: { id: 1001, type } });
+const deletion = (id: number): Sent => ({
+  body: { id },
+  headers: { 'x-shopify-topic': 'products/delete', 'x-shopify-event-id': 'e', 'x-shopify-triggered-at': AT },
+});
+const add =
+  (amount: number): Handler<{ id: number }> =>
+  async ({ body }, work) =>
+    work.write(addTo(String(body.id), amount));
+
+async function anOrderBook(options: object = {}) {
+  const h = await oneSource((r) => ({ provider: r.hmac(SHOP) }));
+  const paidOnly = h.redefine((r) => ({ provider: r.hmac(SHOP), on: { paid: count }, ...options }));
+  const withPayload = async () => (await h.items()).flatMap(({ id, payload }) => (payload === undefined ? [] : id?.S));
+  return { ...h, withPayload, paidOnly };
+}
+
+/** Two deletions with one ID were ignored, and now have a handler. */
+async function afterTwoDeletions() {
+  const h = await oneSource((r) => ({
+    provider: r.shopify(),
+    on: { '*': add(1) },
+    repairs: { more: { '*': add(10) } },
+  }));
+  const before = h.redefine((r) => ({ provider: r.shopify(), on: { 'orders/paid': count } }));
+  await h.send(before, deletion(1), deletion(2));
+  return h;
+}
+
+describe('an ignored event whose ID another event has', () => {
+  const BACKFILL = 'events backfill --source shop --yes';
+
+  it.each([
+    ['paid', 'refunded'],
+    ['refunded', 'paid'],
+  ])('is compared by a backfill after %s and %s', async (...types) => {
+    const h = await anOrderBook();
+    await h.send(h.paidOnly, ...types.map(order), ...types.map(order));
+    expect(await h.json('events list --status ignored')).toMatchObject([{ type: 'refunded' }]);
+
+    await h.run(BACKFILL);
+    expect(await h.result()).toEqual(SECOND_PARKED);
+    await h.run('dlq redrive --all --process-ambiguous --yes');
+
+    expect(await h.result()).toEqual(applied(2));
+    expect(await h.json('events list')).toMatchObject([{ status: 'processed' }, { status: 'processed' }]);
+  });
+
+  it.each(['previous release', 'no history'])("is kept if the first one's record is from: %s", async (kind) => {
+    const h = await anOrderBook();
+    const first = kind === 'no history' ? h.redefine((r) => ({ provider: r.hmac(SHOP), history: false })) : h.previous;
+    await h.send(first, order('paid'));
+
+    await h.send(h.paidOnly, order('refunded'));
+
+    expect(await h.json('events list --status ignored')).toMatchObject([{ type: 'refunded' }]);
+  });
+
+  it.each([
+    ['a backfill', []],
+    ["the second one's resend and a backfill", [deletion(2)]],
+  ])('is applied once by %s, and then repaired alone', async (_how, resent) => {
+    const h = await afterTwoDeletions();
+
+    await h.send(h.current, ...resent);
+    await h.run(BACKFILL).then(() => h.result());
+    await h.send(h.current, deletion(1), deletion(2));
+    const events = await h.json('events list');
+    for (const { eventId } of events) await h.run('events repair more', eventId, '--yes').then(() => h.result());
+
+    expect(events).toMatchObject([{ status: 'processed' }, { status: 'processed' }]);
+    expect(await h.balances()).toEqual({ 1: 11, 2: 11 });
+  });
+
+  it('is replayed without the first one', async () => {
+    const h = await afterTwoDeletions();
+    await h.send(h.current, deletion(1));
+    const [{ eventId }] = await h.json('events list --status ignored');
+
+    await h.run('events replay shop', eventId, '--reason', 'test', '--yes');
+    expect(await h.result()).toEqual(applied(2));
+    await h.send(h.current, deletion(2));
+
+    expect(await h.balances()).toEqual({ 1: 1, 2: 1 });
+  });
+
+  it('keeps its erasure, which the other event does not inherit', async () => {
+    const h = await anOrderBook();
+    await h.send(h.paidOnly, order('refunded'));
+    await h.run('events erase shop 1001 --reason test --yes');
+
+    await h.send(h.paidOnly, order('paid'), order('refunded'));
+    await h.send(h.current, order('refunded'));
+
+    expect(await h.withPayload()).toEqual(['shop#1001']);
+  });
+
+  it('keeps its erasure if it later takes the ID', async () => {
+    const h = await anOrderBook();
+    await h.send(h.paidOnly, order('shipped'), order('refunded'));
+    const [{ eventId }] = await h.json('events list --type refunded');
+    await h.run('events erase shop', eventId, '--reason', 'test', '--yes');
+
+    await h.send(h.current, order('refunded'));
+
+    const [shipped] = await h.json('events list --type shipped');
+    expect(await h.withPayload()).toEqual([`shop#${shipped.eventId}`]);
+  });
+});
