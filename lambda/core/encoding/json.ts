@@ -9,13 +9,13 @@
 import { UserError } from '../user-error.ts';
 
 /**
- * Sixteen digits where a value can start. A string can match too, but not a hexadecimal ID or one of digits only. The
- * first digits are written out, because V8 then scans about four times faster.
+ * An integer from 9 × 10^15 where a value can start, which excludes a time in microseconds. A string can match too, but
+ * not a hexadecimal ID or one of digits only. The first digits are written out, because V8 then scans four times faster.
  */
-const MAY_HOLD_LARGE_INTEGER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[:,[])\s*-?\d{16})/;
+const MAY_HOLD_LARGE_INTEGER = /\d\d\d\d\d\d\d\d\d{8}(?<=(?:^|[:,[])\s*-?\d{16})(?:\d|(?<=9\d{15}))/;
 
-/** Each string and number of valid JSON. */
-const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** The escapes, quotes and numbers of valid JSON. One pattern for a whole string would overflow on millions of escapes. */
+const TOKENS = /\\.|"|-?\d[\d.eE+-]*/g;
 const INTEGER = /^-?\d+$/;
 
 /** @throws SyntaxError for text that is not JSON. */
@@ -25,8 +25,10 @@ export function parseJson(text: string): unknown {
 
   // Each large number is replaced by a position in this list, which is added to a value that no other number reaches.
   const large: (number | bigint)[] = [];
+  let isInString = false;
   const indexed = text.replace(TOKENS, (token) => {
-    if (token.startsWith('"') || Math.abs(Number(token)) < FIRST_INDEX) return token;
+    if (token === '"') isInString = !isInString;
+    if (isInString || token === '"' || Math.abs(Number(token)) < FIRST_INDEX) return token;
     const isExact = !INTEGER.test(token) || Number.isSafeInteger(Number(token));
     return String(FIRST_INDEX + large.push(isExact ? Number(token) : BigInt(token)) - 1);
   });

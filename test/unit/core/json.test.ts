@@ -39,6 +39,13 @@ describe('the JSON codec', () => {
     );
   });
 
+  it('keeps a long integer beside millions of escapes', () => {
+    expect(parseJson(`["${'\\n'.repeat(3_500_000)}",9007199254740993]`)).toEqual([
+      expect.any(String),
+      9007199254740993n,
+    ]);
+  });
+
   describe('beyond the depth that a reviver can reach', () => {
     const DEPTH = 10_000;
     const nested = (json: string): string => `${'['.repeat(DEPTH)}${json}${']'.repeat(DEPTH)}`;
