@@ -52,7 +52,7 @@ export function readArguments(args: string[], env: NodeJS.ProcessEnv): Arguments
   const program = new Command('npm run ledger --')
     .option('--stack <name>', 'Use this deployed ledger, instead of the one of npm start.', oneValue)
     .option('--yes', 'Change the ledger. Without it, grant, move and import only show a preview.')
-    .option('--as-is', 'Let prepare and import accept an account that looks like a total, a repeat or a rounded ID.')
+    .option('--as-is', 'Accept a row or an ID that looks like a mistake.')
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({ outputError: () => {} })
     .exitOverride(({ code, exitCode, message }) => {
