@@ -75,7 +75,7 @@ it("an ordered twin's preview warns that a newer event supersedes it, although i
 it('the question of a replay says that a twin is processed, once an earlier replay has applied it', async () => {
   const h = await withTwins();
   const question = async () =>
-    (await h.run('events replay b2 --reason skipped')).notes.match(/.*Replay ledger b2\?/)?.[0];
+    (await h.run('events replay b2 --reason asking')).notes.match(/.*Replay ledger b2\?/)?.[0];
   expect(await question()).not.toContain('AGAIN');
 
   await h.run('events replay b2 --reason skipped --yes');

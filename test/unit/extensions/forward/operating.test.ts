@@ -48,7 +48,7 @@ it("only a replay changes a forwarded event's idempotency key and generation, no
   await h.resend();
   await h.operate('inbox clear shop e1 --reason test');
   await h.resend();
-  await h.operate('events replay shop e1 --reason test');
+  await h.operate('events replay shop e1 --reason again');
 
   const keys = h.requests.map(({ headers }) => headers['idempotency-key']);
   const attempts = await Promise.all(h.requests.map((request) => attemptOf(request, 'app')));

@@ -200,7 +200,7 @@ describe('an early record of an applied event', () => {
 describe('an erased payload does not return', () => {
   it.each(['before', 'during', 'after'])('if the erasure came %s the delivery that applied it', async (when) => {
     const h = await aShop();
-    const erase = async () => expect((await h.run(ERASE)).code).toBe(0);
+    const erase = async () => expect((await h.run(ERASE)).code).toBe(when === 'during' ? 2 : 0);
     if (when === 'before') await h.crash(isClaim, { records: 1, rows: 0 }).then(erase);
     if (when === 'during') h.during.handler = erase;
 

@@ -61,7 +61,7 @@ it('only a replay changes the key, and the commands say so', async () => {
   await h.deliver('e1');
   const cleared = await h.operate('inbox clear shop e1 --reason test');
   await h.deliver('e1');
-  const replayed = await h.operate('events replay shop e1 --reason test');
+  const replayed = await h.operate('events replay shop e1 --reason again');
 
   const keys = h.sent.map(({ key }) => key);
   expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 2]);

@@ -77,7 +77,9 @@ it.each([
   await h.pay('credited', 'empty-1', 'empty-2');
   h.release('fixed', TENFOLD);
 
-  const { code, printed, notes } = await h.run(`events repair tenfold ${selection} --yes`);
+  const line = `events repair tenfold ${selection} --yes`;
+  if (count !== undefined) expect([(await h.run(line)).code, h.queued()]).toEqual([1, []]);
+  const { code, printed, notes } = await h.run(`${line} --accept-warnings`);
 
   expect([code, printed.length, /(\d+ events?) with the warning unused-name/.exec(notes)?.[1]]).toEqual([0, 1, count]);
 });

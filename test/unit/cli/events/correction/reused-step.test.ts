@@ -35,7 +35,7 @@ describe('an event with a step result of the selected release', () => {
   it('is done once it has been repaired under the release that committed it', async () => {
     const h = await aStepOfABadRelease();
     await h.retry();
-    await h.run('events repair tenfold --release fixed --yes');
+    await h.run('events repair tenfold --release fixed --accept-warnings --yes');
     await h.workAll();
 
     const { code, notes } = await h.run(REPAIR);
