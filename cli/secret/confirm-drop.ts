@@ -15,6 +15,8 @@ export interface DropRequest {
   readonly yes?: true;
   readonly terminal: Terminal;
   readonly now: EpochMs;
+  /** When the secrets were last changed. */
+  readonly changedAt?: EpochMs | undefined;
   /** Absent if the secret was named without its stack. */
   readonly metrics: (() => Promise<Metrics>) | undefined;
 }
@@ -36,12 +38,18 @@ export async function confirmDrop(request: DropRequest, which: DroppedSecret): P
   await confirm(request.terminal, 'Drop it?', request.yes === true);
 }
 
-async function describeUse({ source, now, metrics }: DropRequest, which: DroppedSecret): Promise<string | undefined> {
+async function describeUse(
+  { source, now, changedAt, metrics }: DropRequest,
+  which: DroppedSecret,
+): Promise<string | undefined> {
   if (metrics === undefined) return undefined;
   const period = { from: plus(now, -seconds(RECENT_MINUTES * 60)), to: plus(now, seconds(60)), stepSeconds: 60 };
   const queries = [METRICS.received, METRICS.previousSecret].map((name) => ({ name, statistic: 'Sum' }) as const);
   const series = await (await metrics()).read(queries, withoutTenant(source), period);
   const [all = 0, previous = 0] = series.map((points) => points.reduce((sum, each) => sum + each, 0));
+  // Until a function reloads its secrets, it counts the events of the one that was current under that name.
+  if (all > 0 && changedAt !== undefined && changedAt > period.from && which !== 'only')
+    return `The secrets changed in the last ${RECENT_MINUTES} minutes, so it is not yet known which one signs the events of ${source}.`;
   const uses = { only: all, current: all - previous, previous }[which];
   if (uses <= 0) return undefined;
   return `The ${which} secret of ${source} signed ${plural(uses, 'event')} in the last ${RECENT_MINUTES} minutes. Without it, such deliveries are rejected.`;

@@ -27,6 +27,7 @@ export const describePasteMistake = (secret: string): string | undefined =>
  */
 export function describePossibleMistake(secret: string): string | undefined {
   if (/^\s*\{\s*".*\}\s*$/s.test(secret)) return 'is a JSON object instead of a plaintext value';
+  if (/^\s*\[\s*["{].*\]\s*$/s.test(secret)) return 'is a JSON array instead of a plaintext value';
   // Base64 padding before a closing quote is not an assignment. The lookbehind keeps the search linear.
   if (ASSIGNMENT.test(secret.replace(/(?<!=)=+["'`”’]$/u, ''))) return 'looks like a variable assignment (NAME=value)';
   return /\s#/.test(secret) ? 'seems to end with a comment (# …)' : undefined;

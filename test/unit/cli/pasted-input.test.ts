@@ -109,14 +109,15 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     });
 
     it.each(['test-webhook-id-123456', 'WEBHOOK_ID', 'WH-TEST-123456'])(
-      'stores the placeholder %s for PayPal, with a warning',
+      'stores the placeholder %s for PayPal only with --verbatim',
       async (secret) => {
         deploy(paypal());
 
         const { code, output } = await run(['secret', verb, 'github'], secret);
+        await run(['secret', verb, 'github', '--verbatim'], secret);
 
-        expect([code, stored('github')]).toEqual([0, secret]);
-        expect(output).toMatch(/^warning: .*webhook's ID/m);
+        expect([code, stored('github')]).toEqual([1, secret]);
+        expect(output).toMatch(/webhook's ID.*--verbatim/);
         expect(output).not.toContain(secret);
       },
     );
@@ -165,11 +166,13 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
   it.each([
     ['tR4k=9vLm2QzX8pWc1NsY7', 'variable assignment'],
     ['9vLm2QzX8p #Wc1NsY7tR4k', 'comment'],
-  ])('stores the generated secret %j with a warning', async (secret, doubt) => {
+    ['["9vLm2QzX8pWc1NsY7tR4k"]', 'JSON'],
+  ])('stores the generated secret %j only with --verbatim', async (secret, doubt) => {
     const { code, output } = await run(['secret', verb, 'github'], secret);
+    await run(['secret', verb, 'github', '--verbatim'], secret);
 
-    expect([code, stored('github')]).toEqual([0, secret]);
-    expect(output).toMatch(new RegExp(`warning: .*${doubt}`));
+    expect([code, stored('github')]).toEqual([1, secret]);
+    expect(output).toMatch(new RegExp(`${doubt}.*--verbatim`));
   });
 
   it('removes the "v1," prefix that Supabase shows before its secrets', async () => {

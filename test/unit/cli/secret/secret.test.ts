@@ -46,6 +46,19 @@ async function secret(args: readonly string[], store = aSecretStore(), input: { 
 }
 
 describe('dropping a secret that signed events recently', () => {
+  it.each([
+    [14, 1],
+    [16, 0],
+  ])('%i minutes after the new one was added exits with %i', async (minutes, code) => {
+    const store = aSecretStore(BOTH);
+    const openDeployment = deploymentWith(store, { Received: [5] });
+    const operator = anOperator({ readLocalState: () => STATE, openDeployment });
+    const stored = { ...(await store.read()), createdAt: operator.context.clock.now() - minutes * 60_000 };
+    Object.assign(store, { read: async () => stored });
+
+    expect(await operator.run('secret', 'drop', 'github')).toBe(code);
+  });
+
   it.each<[string, string | undefined, string[], number, string[]]>([
     ['keeps it if the operator declines', 'n', [], 1, [GITHUB_NEW, GITHUB_OLD]],
     ['drops it if the operator confirms', 'y', [], 0, [GITHUB_NEW]],
