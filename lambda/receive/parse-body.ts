@@ -69,6 +69,13 @@ function decodeBody(format: BodyFormat, bytes: Uint8Array): { readonly value: un
   }
 }
 
+/** The JSON in a body, which a form holds percent-encoded. */
+export function jsonBytesOf(format: BodyFormat, bytes: Uint8Array): Uint8Array {
+  const isForm =
+    format === 'json-or-form-payload' && Buffer.from(bytes.subarray(0, FORM_START.length)).toString() === FORM_START;
+  return isForm ? Buffer.from(new URLSearchParams(Buffer.from(bytes).toString()).get('payload') ?? '') : bytes;
+}
+
 const UTF_8 = new TextDecoder('utf-8', { fatal: true });
 
 /** Valid JSON never starts with this prefix. */

@@ -5,7 +5,7 @@ import { eventsAt } from '../../../lambda/providers/engine/batch.ts';
 import { valueAt } from '../../../lambda/providers/engine/read-location.ts';
 import { receiverOf } from './a-source.ts';
 
-const preset = (body: 'json' | 'text' = 'json') =>
+const preset = (body: 'json' | 'text' | 'json-or-form-payload' = 'json') =>
   hmac({ header: 'x-signature', id: 'body-hash', redelivers: false, body });
 const nested = (levels: number): string => `{"a":${'['.repeat(levels - 1)}${']'.repeat(levels - 1)}}`;
 const objects = (count: number): string => `{"a":[${'{},'.repeat(count - 2)}12345678901234567890]}`;
@@ -22,6 +22,15 @@ it.each([
   const { deliver, handled } = await receiverOf(preset());
 
   expect([(await deliver(body)).statusCode, handled.length]).toEqual([status, status === 200 ? 1 : 0]);
+});
+
+it.each([
+  [500, 200],
+  [501, 413],
+])('a form whose payload has %i levels gets %i', async (levels, status) => {
+  const { deliver } = await receiverOf(preset('json-or-form-payload'));
+
+  expect((await deliver(`payload=${encodeURIComponent(nested(levels))}`)).statusCode).toBe(status);
 });
 
 it('a text body can have any number of brackets', async () => {
