@@ -1,3 +1,5 @@
+export const SESSION_PATH = 'api/session';
+
 /** Dispatched on `window` when a request gets no response. */
 export const NO_RESPONSE = 'oncehook-no-response';
 
@@ -8,8 +10,10 @@ export const NO_RESPONSE = 'oncehook-no-response';
  */
 export async function request(path: string, init: RequestInit, timeoutMs?: number): Promise<Response> {
   const signals = [init.signal ?? [], timeoutMs === undefined ? [] : AbortSignal.timeout(timeoutMs)].flat();
-  const response = await fetch(path, { ...init, signal: AbortSignal.any(signals) }).catch(() => {
+  const response = await fetch(path, { ...init, signal: AbortSignal.any(signals) }).catch((error: unknown) => {
     if (init.signal?.aborted !== true) dispatchEvent(new CustomEvent(NO_RESPONSE, { detail: path }));
+    if (error instanceof DOMException && error.name === 'TimeoutError' && path !== SESSION_PATH)
+      throw new Error('The request took too long. Try again, or narrow the search.');
     throw new Error('The console server is not responding. If it has stopped, start it again and open the new URL.');
   });
   if (!response.ok) throw new Error(await response.text());

@@ -1,7 +1,7 @@
 import { createContext } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import { REFRESH_HEADER } from '../../base/views.ts';
-import { messageOf, request } from './request.ts';
+import { messageOf, request, SESSION_PATH } from './request.ts';
 
 export interface Resource<Data> {
   /** The last successful response for this path. A failed refresh keeps it. */
@@ -12,8 +12,6 @@ export interface Resource<Data> {
 
 /** While the session has an error, that is the only one shown. */
 export const IsDisconnected = createContext(false);
-
-export const SESSION_PATH = 'api/session';
 
 /** A search can read many pages. The session reads nothing once it is connected, so it shows a hang early. */
 const timeoutMsOf = (path: string): number => (path === SESSION_PATH ? 10_000 : 60_000);

@@ -190,7 +190,7 @@ export async function aHangingApi(place: (typeof PLACES)[number], options: Optio
     async start(): Promise<void> {
       await deliver();
       await h.dispatch();
-      if (place === 'repair') await h.run('events repair missed --release v1 --yes');
+      if (place === 'repair') await h.run('events repair missed --release v1 --accept-warnings --yes');
       while (calls.length === 0 && (await next()));
     },
     async pass(ms: number): Promise<void> {

@@ -31,7 +31,7 @@ export async function aParkedReceipt(options: Parameters<typeof aMailer>[0] = {}
     emitTo,
     async replayTo(...addresses: readonly string[]): Promise<void> {
       emitTo(...addresses);
-      await run(REPLAY, '--reason', `send to ${addresses} at ${m.clock.now()}`);
+      await run(`${REPLAY} --reason at-${m.clock.now()}`);
       m.clock.advance(1000);
       await m.workAll();
     },

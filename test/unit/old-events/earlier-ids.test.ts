@@ -89,7 +89,7 @@ describe('an event whose row under an earlier ID has expired', () => {
     expect((await h.run(REPLAY)).code).toBe(0);
     await h.workAll();
     expect(await h.json(SHOW)).toMatchObject([{ status: 'processed', actions: [{ reason: 'fixed' }] }]);
-    await h.run(REPLAY);
+    await h.run(`${REPLAY} --reason again`);
     await h.workAll();
 
     expect(await h.effects()).toBe(3);

@@ -17,7 +17,6 @@ export function keepOutOfGit(file: string): void {
 /** @throws Error if the file is not JSON, or if an object has a key twice, of which `JSON.parse` would keep the last. */
 export function readJson(file: string): unknown {
   const text = readTextFile(file);
-  keepOutOfGit(file);
   let value: unknown;
   try {
     value = JSON.parse(text.trim());

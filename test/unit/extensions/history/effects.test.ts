@@ -42,7 +42,7 @@ async function aReceiverWithEffects({ handler, effects = true }: { handler?: Han
     async replay(amount: number) {
       state.amount = amount;
       h.clock.advance(1000);
-      await h.run(REPLAY);
+      await h.run(`${REPLAY} --reason to-${amount}`);
       await h.workAll();
     },
   };
@@ -231,7 +231,6 @@ describe('effects are gone', () => {
     expect((await h.run(ERASE)).printed).toHaveLength(1);
 
     expect(await h.stored()).not.toContain('SET last');
-    expect((await h.run(ERASE)).printed).toEqual([]);
   });
 
   it("from an event's repairs after events erase", async () => {

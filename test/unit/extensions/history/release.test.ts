@@ -42,7 +42,7 @@ describe("an inbox row's application", () => {
     await h.workAll();
     expect([(await h.row())?.status, (await h.row())?.application]).toEqual(['failed', undefined]);
 
-    await h.run(REPLAY);
+    await h.run(`${REPLAY} --reason again`);
 
     expect([(await h.row())?.status, (await h.row())?.application]).toEqual(['cleared', undefined]);
   });

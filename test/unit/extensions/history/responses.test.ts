@@ -107,7 +107,7 @@ describe("a route's response", () => {
     await h.workAll(HISTORY_QUEUE);
     await h.retry();
 
-    expect([code, notes]).toEqual([0, expect.stringContaining('`serialize` and `order` keys')]);
+    expect([code, notes]).toEqual([2, expect.stringContaining('`serialize` and `order` keys')]);
     expect(asText(await h.items())).not.toMatch(/canary|req_7/);
     expect((await h.show('--responses')).responseBodies).toEqual({});
   });

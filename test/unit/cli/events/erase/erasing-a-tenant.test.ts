@@ -22,7 +22,7 @@ describe('events erase --tenant', () => {
     h.release('first', { provider: hmac({ ...SHOP, ...more }), repairs: { fix: { paid: book(1) } } });
     await h.postBoth(body);
     await h.workAll();
-    await h.run('events repair fix --release first --yes');
+    await h.run('events repair fix --release first --accept-warnings --yes');
     await h.pass(1);
     const other = await h.itemsOf('acme2');
 
@@ -40,7 +40,7 @@ describe('events erase --tenant', () => {
     const h = await aTenantLedger();
     h.release('first', { repairs: { fix: { paid: book(1) } } });
     await h.postBoth(paid('1001'));
-    await h.run('events repair fix --release first --yes');
+    await h.run('events repair fix --release first --accept-warnings --yes');
 
     const { printed } = await h.run('events erase 1001 --tenant acme --reason closed --yes');
 

@@ -72,7 +72,7 @@ describe('events erase', () => {
     h.release('bad', { provider: hmac({ ...SHOP, batch: '$' }), ...TENFOLD });
     await h.sendSigned('ledger', { body: JSON.stringify(['e1', 'e2'].map((id) => ({ id, type: 'paid' }))) });
     await h.workAll();
-    await h.run(REPAIR);
+    await h.run(`${REPAIR} --accept-warnings`);
     await h.workAll();
 
     const { printed } = await h.run(`${ERASE} e1 --whole-batch`);
