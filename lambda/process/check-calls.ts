@@ -1,11 +1,14 @@
 /** Stops an attempt that could repeat a step's call which has acted. */
 import { quoting } from '../core/failure-kind.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
-import { firstOpenCall, outlastsKey } from '../core/inbox/open-calls.ts';
+import { ANY_STEP, firstOpenCall, mayHaveActed, outlastsKey } from '../core/inbox/open-calls.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import { type DurationMs, type EpochMs, toIso } from '../core/time.ts';
 import type { Attempt } from './store.ts';
 import type { Rerun, Stop, Verdict } from './verdict.ts';
+
+/** Keeps the message short. Further calls park the event again. */
+const MAX_NAMED_STEPS = 10;
 
 /** Ends the message of a park with the error that it replaces. */
 export const lastNoted = ({ claim: { lastError } }: Attempt): string =>
@@ -26,15 +29,18 @@ export function checkStoppedCall(attempt: Attempt, { kind }: Verdict | Rerun): S
   return kind === 'retry-later' ? checkKeyAge(attempt) : undefined;
 }
 
-/** Describes the first open call, if it may be older than its idempotency key. */
+/** Describes the open calls, if the first may be older than its idempotency key. */
 export function oldCallError(
   openCalls: InboxRow['openCalls'],
   retryFor: DurationMs | undefined,
   now: EpochMs,
 ): FailureSummary | undefined {
-  const [step, calledAt] = firstOpenCall(openCalls) ?? [];
+  const [, calledAt] = firstOpenCall(openCalls) ?? [];
   if (calledAt === undefined || !outlastsKey(retryFor, calledAt, now)) return undefined;
-  const message = `step ${step} may have acted since ${toIso(calledAt)}, and the API may have forgotten its idempotency key. Check the API. If the call acted, finish the work by hand and discard this. Otherwise run dlq redrive --process-unconfirmed, which repeats the call`;
+  const steps = [...(openCalls ?? [])]
+    .toSorted(([, a], [, b]) => a - b)
+    .flatMap(([step]) => (step === ANY_STEP ? [] : step));
+  const message = `${mayHaveActed(steps.slice(0, MAX_NAMED_STEPS), 'own')} ${toIso(calledAt)}, and the API may have forgotten its idempotency key. Check the API. If the call acted, finish the work by hand and discard this. If it did not, or only reads, run dlq redrive --process-unconfirmed, which repeats the call`;
   return { name: 'Unconfirmed', message };
 }
 

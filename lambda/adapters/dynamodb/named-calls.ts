@@ -3,7 +3,7 @@ import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
-import type { NamedCall } from '../../core/inbox/named-calls.ts';
+import { type NamedCall, stepHash } from '../../core/inbox/named-calls.ts';
 import { describeRow } from './inbox-item.ts';
 
 const encodeCall = ({ step, at, isRefused, by }: NamedCall): string =>
@@ -22,12 +22,29 @@ export function buildListCalls(
   return {
     TableName: table,
     Key: encodeItem({ id }),
-    UpdateExpression: `SET ${sets}${claim.namedCalls?.isConfirmed === true ? ', calls = :calls' : ' ADD calls :calls'}`,
+    UpdateExpression: `SET ${sets} ADD calls :calls`,
     ConditionExpression: 'attribute_not_exists(id) OR #status = :status',
     ExpressionAttributeNames: Object.fromEntries(fields.map(([field]) => [`#${field}`, field])),
     ExpressionAttributeValues: encodeItem({
       ...Object.fromEntries(fields.map(([field, value]) => [`:${field}`, value])),
       ':calls': new Set(calls.map(encodeCall)),
     }),
+  };
+}
+
+/** Removes the twins' calls that an operator has checked, if there are any. It changes nothing on a name that is taken. */
+export function buildUnlistCalls(
+  table: string,
+  { event, namedCalls }: Claim,
+  name: ChangeName,
+): UpdateItemCommandInput | undefined {
+  const steps = namedCalls?.confirmed.map(stepHash) ?? [];
+  const calls = namedCalls?.listed.filter(({ step, by }) => by !== event.key && steps.includes(step)) ?? [];
+  if (calls.length === 0) return undefined;
+  return {
+    TableName: table,
+    Key: encodeItem({ id: name.key }),
+    UpdateExpression: 'DELETE calls :calls',
+    ExpressionAttributeValues: encodeItem({ ':calls': new Set(calls.map(encodeCall)) }),
   };
 }

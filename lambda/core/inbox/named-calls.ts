@@ -4,7 +4,7 @@
  * name, which every twin reads before each step.
  *
  * Until an event takes the name, that row is `cleared`, so that every release treats the name as free. The commit that
- * takes the name replaces the row. Nothing else removes the list, so it also outlasts a discard.
+ * takes the name removes the list. Nothing else does, so it also outlasts a discard.
  *
  * A crash lists nothing. The next attempt that reaches the step lists the call with the time of the crash.
  */
@@ -34,8 +34,8 @@ export interface NamedCalls {
   listed: readonly NamedCall[];
   /** Set if a twin's call has kept a step from starting. */
   doubt?: FailureSummary;
-  /** Whether an operator has checked the calls for this attempt. Its own calls then replace the list. */
-  readonly isConfirmed: boolean;
+  /** The steps whose calls by twins an operator has checked for this attempt. Those calls then leave the list. */
+  readonly confirmed: readonly string[];
 }
 
 /** The list has no step's name, which can identify a person, because an erasure leaves the list in place. */

@@ -9,6 +9,11 @@ import type { InboxRow } from './inbox-row.ts';
 /** Stands for whichever step an attempt was running when it crashed. No step can have this name. */
 export const ANY_STEP = '*';
 
+/** Whether the event itself made a call, or its twin. */
+type Caller = 'own' | 'twin';
+
+const WORDS = { own: 'since', twin: 'for a twin at' };
+
 /** Many APIs forget an idempotency key after this time. */
 const KEY_LIFETIME = hours(24);
 const LATEST_RETRY = hours(23.5);
@@ -28,9 +33,18 @@ export const firstOpenCall = (
 ): readonly [step: string, calledAt: EpochMs] | undefined =>
   [...openCalls].filter(([step]) => step !== ANY_STEP).toSorted(([, a], [, b]) => a - b)[0];
 
-/** Whether the claim has removed the note `unconfirmed`. Only `--process-unconfirmed` does, after an operator's check. */
-export const isConfirmed = (row: InboxRow, before: InboxRow | undefined): boolean =>
-  before?.unconfirmed !== undefined && row.unconfirmed === undefined;
+/** Starts the message of a park. {@link confirmedSteps} reads it back, so that an operator confirms only what they saw. */
+export const mayHaveActed = (steps: readonly string[], whose: Caller): string =>
+  `step${steps.length > 1 ? 's' : ''} ${steps.join(', ')} may have acted ${WORDS[whose]}`;
+
+/**
+ * The steps whose calls an operator has checked for this claim: those in the note `unconfirmed`, if the claim has removed
+ * it. Only `--process-unconfirmed` does.
+ */
+export function confirmedSteps(row: InboxRow, before: InboxRow | undefined, whose: Caller): readonly string[] {
+  const message = row.unconfirmed === undefined ? before?.unconfirmed?.message : undefined;
+  return message?.match(`^steps? ((?:\\S+, )*\\S+) may have acted ${WORDS[whose]}`)?.[1]?.split(', ') ?? [];
+}
 
 /**
  * The open calls that a claim inherits.
@@ -39,8 +53,10 @@ export const isConfirmed = (row: InboxRow, before: InboxRow | undefined): boolea
  * @param before The row as the claim found it, unless it was new.
  */
 export function openCallsOf(row: InboxRow, before: InboxRow | undefined): Map<string, EpochMs> {
-  if (isConfirmed(row, before)) return new Map();
   const calls = new Map([...(row.openCalls ?? [])].filter(([step]) => !Object.hasOwn(row.steps, step)));
+  const confirmed = confirmedSteps(row, before, 'own');
+  // A crash has by now been attributed to the steps that it may have interrupted.
+  if (confirmed.length > 0) for (const step of [...confirmed, ANY_STEP]) calls.delete(step);
   // The note of a timeout lists the attempt's calls. A crash lists nothing.
   const hasCrashed =
     before?.status === 'claimed' && before.claimToken !== row.claimToken && before.timedOutBy !== before.claimToken;

@@ -3,7 +3,7 @@ import { isPermanent, isRetryLater, RetryLater } from '../../core/handler/handle
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
 import { stepHash } from '../../core/inbox/named-calls.ts';
-import { ANY_STEP, outlastsKey } from '../../core/inbox/open-calls.ts';
+import { ANY_STEP, mayHaveActed, outlastsKey } from '../../core/inbox/open-calls.ts';
 import { summarise } from '../../core/outcome.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type DurationMs, type EpochMs, toIso } from '../../core/time.ts';
@@ -67,7 +67,7 @@ export function noteNamedCall({ namedCalls, event }: Claim, change: ChangeName, 
 }
 
 function refuseAfterTwin({ clock, retryFor }: CallDeps, { namedCalls, event }: Claim, call: Call): void {
-  if (namedCalls === undefined || namedCalls.isConfirmed || call.change.key === event.key) return;
+  if (namedCalls === undefined || namedCalls.confirmed.includes(call.step) || call.change.key === event.key) return;
   const twin = namedCalls.listed.find(
     ({ step, by, at, isRefused }) =>
       by !== event.key &&
@@ -76,7 +76,7 @@ function refuseAfterTwin({ clock, retryFor }: CallDeps, { namedCalls, event }: C
   );
   if (twin === undefined) return;
   const why = twin.isRefused ? 'which was then parked' : 'and the API may have forgotten its key';
-  const message = `step ${call.step} may have acted for a twin at ${toIso(twin.at)}, ${why}. If the call acted, discard this, and finish the twin. Otherwise run dlq redrive --process-unconfirmed. The twin is ${twin.by}`;
+  const message = `${mayHaveActed([call.step], 'twin')} ${toIso(twin.at)}, ${why}. If it only reads or did not act, run dlq redrive --process-unconfirmed. Otherwise discard this, and finish the twin. The twin is ${twin.by}`;
   namedCalls.doubt ??= summarise(Object.assign(new Error(message), { name: 'Unconfirmed', stack: '' }));
   throw new RetryLater(1, message);
 }
