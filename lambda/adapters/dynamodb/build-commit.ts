@@ -7,7 +7,7 @@
  * `core/inbox/commit-positions.ts` defines the positions.
  */
 
-import type { Put, TransactWriteItem as RawWrite, TransactWriteItemsCommandInput } from '@aws-sdk/client-dynamodb';
+import type { TransactWriteItem as RawWrite, TransactWriteItemsCommandInput, Update } from '@aws-sdk/client-dynamodb';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
@@ -42,7 +42,7 @@ export function buildCommit(tables: TableNames, request: CommitRequest): Transac
     TransactItems: [
       { Update: buildProcessed(tables.inbox, request) },
       ...(sequence === undefined ? [] : [sequence]),
-      ...(request.alsoOnce === undefined ? [] : [{ Put: takeName(tables.inbox, request, request.alsoOnce) }]),
+      ...(request.alsoOnce === undefined ? [] : [{ Update: takeName(tables.inbox, request, request.alsoOnce) }]),
       ...shared,
       ...(request.lock === undefined
         ? []
@@ -74,11 +74,26 @@ function present(table: string | undefined, what: string): string {
   throw new OncehookError('INVALID_WORK', `this function has no table for an ${what}`, { retryable: false });
 }
 
-const takeName = (table: string, request: CommitRequest, name: ChangeName): Put => ({
-  TableName: table,
-  Item: encodeNameRow(name, request),
-  ...(request.isApplied === true ? {} : nameIsFree(request)),
-});
+/** What an earlier holder, a clear or a list of calls can have left on a name's row. */
+const LEFTOVERS = ['calls', 'facts', 'dedupUntil', 'expiresAt', 'generation'];
+
+/** An update keeps the `history` of a cleared name, by which `inbox clear` recognizes a repeated command. */
+function takeName(table: string, request: CommitRequest, name: ChangeName): Update {
+  const { id: _key, ...row } = encodeNameRow(name, request);
+  const [sets, removes] = [Object.keys(row), LEFTOVERS.filter((field) => !(field in row))];
+  const condition = request.isApplied === true ? {} : nameIsFree(request);
+  return {
+    TableName: table,
+    Key: encodeItem({ id: name.key }),
+    UpdateExpression: `SET ${sets.map((field) => `#${field} = :${field}`).join(', ')} REMOVE ${removes.join(', ')}`,
+    ...condition,
+    ExpressionAttributeNames: Object.fromEntries(sets.map((field) => [`#${field}`, field])),
+    ExpressionAttributeValues: {
+      ...Object.fromEntries(Object.entries(row).map(([field, value]) => [`:${field}`, value])),
+      ...condition.ExpressionAttributeValues,
+    },
+  };
+}
 
 /**
  * The condition on the `alsoOnce` row. The first twin to commit writes the row, and the other twin's whole commit is
@@ -87,11 +102,10 @@ const takeName = (table: string, request: CommitRequest, name: ChangeName): Put 
  * - this event holds it, because an operator cleared the event and it must not be superseded by itself;
  * - an operator cleared the name, so that the twin can be applied.
  */
-function nameIsFree({ claim }: CommitRequest): Omit<Put, 'TableName' | 'Item'> {
+function nameIsFree({ claim }: CommitRequest): Partial<Update> {
   const isReplay = claim.notes.wasCleared === true;
   return {
     ConditionExpression: `attribute_not_exists(id)${isReplay ? ' OR appliedAs = :mine' : ''} OR #status = :cleared`,
-    ExpressionAttributeNames: { '#status': 'status' },
     ExpressionAttributeValues: encodeItem({ ...(isReplay && { ':mine': claim.event.key }), ':cleared': 'cleared' }),
     ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
   };
