@@ -16,13 +16,17 @@ const SAME_SECOND =
 const MILLISECONDS_AFTER_SECONDS =
   'order.sequence looks like milliseconds, but the stored one like seconds, so this event would be applied although it is not newer. Return milliseconds from every rule, and discard this event, which a redrive would park again';
 
+const WITHIN_STORED_SECOND =
+  "order.sequence looks like milliseconds, and the stored one like that second, so either may be newer. If your data is current, discard this. Otherwise set tie: 'apply', and redrive, which runs the handler again";
+
 /** Builds the error with which an event in doubt is parked. */
 export function explainDoubt({ key, sequence, last }: SequenceConflict): FailureSummary {
   const ofSeconds = isWithinSecond(last.sequence, sequence) ? SAME_SECOND : SECONDS_AFTER_MILLISECONDS;
+  const ofMilliseconds = isWithinSecond(sequence, last.sequence) ? WITHIN_STORED_SECOND : MILLISECONDS_AFTER_SECONDS;
   const [name, problem] =
     compareSequences(sequence, last.sequence) === 0
       ? ['OrderTie', TIE]
-      : ['MixedUnits', isInSeconds(sequence) ? ofSeconds : MILLISECONDS_AFTER_SECONDS];
+      : ['MixedUnits', isInSeconds(sequence) ? ofSeconds : ofMilliseconds];
   const message = `${problem}. The last event is ${holderKeyOf(key, last)}`;
   return summarise(Object.assign(new Error(message), { name, stack: '' }));
 }

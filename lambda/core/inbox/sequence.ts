@@ -10,7 +10,7 @@
 import type { ChangeName } from './change-name.ts';
 import { inboxKey, sequenceKey, sourceOfMessage } from './inbox-key.ts';
 import type { EventOrder } from './order.ts';
-import { compareSequences, isInMilliseconds, isInSeconds, isWholeSeconds, isWithinSecond } from './sequence-number.ts';
+import { compareSequences, isInMilliseconds, isInSeconds, isWithinSecond } from './sequence-number.ts';
 import { forTenant, splitTenant } from './tenant-keys.ts';
 
 /** One sequence that an event takes part in. */
@@ -82,6 +82,8 @@ export function judgeSequence(
   const found = compare(order.sequence, stored.sequence);
   if (isWithinSecond(stored.sequence, order.sequence) && order.tie !== 'drop' && stored.holder !== holder)
     return 'mixed-units';
+  if (isWithinSecond(order.sequence, stored.sequence) && order.tie !== 'apply' && stored.holder !== holder)
+    return 'mixed-units';
   if (isInSeconds(order.sequence) && isInMilliseconds(stored.sequence))
     return compare(`${order.sequence}000`, stored.sequence) === found ? found : 'mixed-units';
   if (isInMilliseconds(order.sequence) && isInSeconds(stored.sequence) && stored.holder !== holder)
@@ -95,8 +97,7 @@ export function judgeSequence(
  */
 export function newerSeconds({ sequence, tie }: Position): { readonly from: string; readonly to: string } | undefined {
   if (!isInMilliseconds(sequence)) return undefined;
-  const includesOwnSecond = tie !== 'apply' && isWholeSeconds(sequence);
-  const from = Number(sequence.slice(0, 10)) + (includesOwnSecond ? 0 : 1);
+  const from = Number(sequence.slice(0, 10)) + (tie === 'apply' ? 1 : 0);
   return isInSeconds(String(from)) ? { from: String(from), to: '9999999999' } : undefined;
 }
 

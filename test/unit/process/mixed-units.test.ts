@@ -49,6 +49,22 @@ it('a time in seconds is parked after one in milliseconds within that second, an
   expect(await h.balances()).toEqual({ first: 1, second: 1 });
 });
 
+it('a time in milliseconds is parked after one in seconds that contains it, and the advice applies it', async () => {
+  const h = await aLedger({ isOff: true });
+  const rule = orderedBy(1, credit(1));
+  h.release('mixed', { on: { paid: rule } });
+  await h.deliver('first', 'paid', { at: SECONDS }, 'ledger');
+  await h.deliver('second', 'paid', { at: SECONDS * 1000 + 100 }, 'ledger');
+  const message = expect.stringMatching(/either may be newer.*tie: 'apply'.* ledger#first$/);
+  expect(await h.json('inbox list')).toMatchObject([{ eventId: 'second', lastError: { name: 'MixedUnits', message } }]);
+  h.release('fixed', { on: { paid: { ...rule, order: { ...Object(rule.order), tie: 'apply' } } } });
+
+  await h.run('dlq redrive --all --yes');
+  await h.workAll();
+
+  expect(await h.balances()).toEqual({ first: 1, second: 1 });
+});
+
 it.each([
   [SECONDS, SECONDS - 60],
   [TEXT, (SECONDS - 60) * 1000],
