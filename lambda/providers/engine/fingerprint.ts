@@ -14,7 +14,8 @@ export function fingerprintAt(
 ): Fingerprint | undefined {
   const { fingerprint: rule, uniqueIds, placeholder } = preset;
   if (rule === undefined || uniqueIds === true) return undefined;
-  if (rule === WHOLE_BODY) return { digest: digestOf(type, canonical(withoutStamps(preset, body))), field: WHOLE_BODY };
+  if (rule === WHOLE_BODY)
+    return { digest: digestOf(type, hashOfValue(withoutStamps(preset, body))), field: WHOLE_BODY };
 
   for (const parts of rule.fields) {
     const value = idAt({ id: [parts.map((json) => ({ json }))] }, {}, body);
@@ -47,12 +48,50 @@ export const hashOfValue = (value: unknown): string => sha256Hex(canonical(value
 /** Deeper values are left out, so that the result never depends on the size of the stack. */
 const MAX_DEPTH = 500;
 
-/** A text that is equal for equal values, whatever the order of their keys. */
-function canonical(value: unknown, depth = 0): string {
-  if (depth > MAX_DEPTH) return '';
-  if (value instanceof Uint8Array) return sha256Hex(value);
-  if (Array.isArray(value)) return `[${value.map((each) => canonical(each, depth + 1))}]`;
-  if (!isRecord(value)) return typeof value === 'string' ? JSON.stringify(value) : String(value);
-  const keys = Object.keys(value).sort();
-  return `{${keys.map((key) => `${JSON.stringify(key)}:${canonical(value[key], depth + 1)}`)}}`;
+/** A node of a tree in which each path spells the keys of an object, in their given order. */
+interface KeyPath {
+  readonly next: Map<string, KeyPath>;
+  shape?: { readonly id: number; readonly keys: readonly string[] };
+}
+
+/**
+ * A text that is equal for equal values, whatever the order of their keys.
+ *
+ * A large body has many objects with the same keys, so each set of keys is sorted and written once. An object becomes a list
+ * of its set's number and its values, and one native call writes all the lists.
+ */
+function canonical(root: unknown): string {
+  const ids = new Map<string, number>();
+  const paths: KeyPath = { next: new Map() };
+
+  function shapeOf(keys: string[]): NonNullable<KeyPath['shape']> {
+    let path = paths;
+    for (const key of keys) {
+      let next = path.next.get(key);
+      if (next === undefined) {
+        next = { next: new Map() };
+        path.next.set(key, next);
+      }
+      path = next;
+    }
+    if (path.shape !== undefined) return path.shape;
+    const name = JSON.stringify(keys.sort());
+    const id = ids.get(name) ?? ids.size;
+    ids.set(name, id);
+    path.shape = { id, keys };
+    return path.shape;
+  }
+
+  function asLists(value: unknown, depth: number): unknown {
+    if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? ['n', String(value)] : value;
+    if (depth > MAX_DEPTH) return [];
+    if (value instanceof Uint8Array) return ['b', sha256Hex(value)];
+    if (!isRecord(value)) return ['a', Object.values(value).map((each) => asLists(each, depth + 1))];
+    const { id, keys } = shapeOf(Object.keys(value));
+    const list: unknown[] = [id];
+    for (const key of keys) list.push(asLists(value[key], depth + 1));
+    return list;
+  }
+
+  return JSON.stringify([asLists(root, 0), [...ids.keys()]]);
 }

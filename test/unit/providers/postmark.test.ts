@@ -17,7 +17,7 @@ const click = (link: string): Delivery => ({
 
 testPreset(postmark, CODE_SENDERS.postmark, {
   first: click('https://example.com/1'),
-  eventId: 'Click|m-1|3af41b1e0e3709991ce09323e15963bb',
+  eventId: 'Click|m-1|9306fdda6e30cf1e4d8033a52625af08',
   duplicates: { 'without changes': click('https://example.com/1') },
   others: { 'on another link in the same second': click('https://example.com/2') },
 });
