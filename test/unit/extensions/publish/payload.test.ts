@@ -284,3 +284,23 @@ describe('a secret in the body', () => {
     expect(await arrived(slack(), text)).toEqual(inBoth(text));
   });
 });
+
+describe('a string that contains a removed secret', () => {
+  const checkout = (data: object) => ({ type: 'checkout.created', data });
+
+  it('is published without it, also if it is percent-encoded', async () => {
+    const urls = (plain: string, encoded: string) => ({
+      url: `https://example.com/checkout/${plain}`,
+      next: [{ url: `https://example.com/?a=${encoded}&b=${encoded}` }],
+    });
+    const body = checkout({ client_secret: 'polar_c_a+b', ...urls('polar_c_a+b', 'polar_c_a%2Bb') });
+
+    expect(await arrived(polar(), body)).toEqual(inBoth(JSON.stringify(checkout(urls('REDACTED', 'REDACTED')))));
+  });
+
+  it('is unchanged if the secret is short enough to be there by chance', async () => {
+    const body = checkout({ client_secret: '123456', order: 'A-01234567' });
+
+    expect(await arrived(polar(), body)).toEqual(inBoth(JSON.stringify(checkout({ order: 'A-01234567' }))));
+  });
+});
