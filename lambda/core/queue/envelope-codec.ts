@@ -26,6 +26,18 @@ const DECODED_VERSION = 2;
  */
 const TENANT_VERSION = 3;
 
+/**
+ * The version of an entry that older code takes for its whole delivery, such as one of several Twitch Drops. That code must
+ * reject it, or it would apply every entry under this one's ID. It may have `tenantId` and `decodedOffset`.
+ */
+const SPLIT_VERSION = 4;
+
+function versionOf({ source, decodedOffset, idRule, earlierIds = [] }: Envelope): number {
+  if (earlierIds.some((earlier) => earlier.shared === 'delivery' && earlier.idRule === idRule)) return SPLIT_VERSION;
+  if (splitTenant(source).tenant !== undefined) return TENANT_VERSION;
+  return decodedOffset === undefined ? VERSION : DECODED_VERSION;
+}
+
 const unreadable = (what: string): OncehookError =>
   new OncehookError('MESSAGE_UNREADABLE', `the message has ${what}`, { retryable: false });
 
@@ -42,9 +54,8 @@ export function encodeEnvelope(envelope: Envelope): string {
   const { types, body, wait = {} } = envelope;
   const [type, ...baseTypes] = types.map(encodedType);
   const { source, tenant } = splitTenant(envelope.source);
-  const plainVersion = envelope.decodedOffset === undefined ? VERSION : DECODED_VERSION;
   return JSON.stringify({
-    v: tenant === undefined ? plainVersion : TENANT_VERSION,
+    v: versionOf(envelope),
     decodedOffset: envelope.decodedOffset,
     source,
     tenantId: tenant,
@@ -70,11 +81,11 @@ export function encodeEnvelope(envelope: Envelope): string {
 export function decodeEnvelope(text: string): QueuedEnvelope {
   const fields = recordOf(parse(text), 'no object');
   const { v } = fields;
-  if (v !== VERSION && v !== DECODED_VERSION && v !== TENANT_VERSION)
+  if (v !== VERSION && v !== DECODED_VERSION && v !== TENANT_VERSION && v !== SPLIT_VERSION)
     throw unreadable(
-      `version ${typeof v === 'number' ? v : 'unknown'}; this code reads ${VERSION} to ${TENANT_VERSION}`,
+      `version ${typeof v === 'number' ? v : 'unknown'}; this code reads ${VERSION} to ${SPLIT_VERSION}`,
     );
-  const isDecoded = v === DECODED_VERSION || (v === TENANT_VERSION && fields['decodedOffset'] !== undefined);
+  const isDecoded = v === DECODED_VERSION || (v !== VERSION && fields['decodedOffset'] !== undefined);
   return {
     source: sourceIn(fields),
     eventId: textIn(fields, 'eventId'),
@@ -97,7 +108,8 @@ export function decodeEnvelope(text: string): QueuedEnvelope {
 function sourceIn(fields: Fields): string {
   const source = textIn(fields, 'source');
   if (splitTenant(source).tenant !== undefined) throw unreadable('an invalid source');
-  const tenant = fields['v'] === TENANT_VERSION ? textIn(fields, 'tenantId') : undefined;
+  const hasTenant = fields['v'] === TENANT_VERSION || (fields['v'] === SPLIT_VERSION && 'tenantId' in fields);
+  const tenant = hasTenant ? textIn(fields, 'tenantId') : undefined;
   if (tenant !== undefined && !isTenantName(tenant)) throw unreadable('an invalid tenantId');
   return forTenant(source, tenant);
 }

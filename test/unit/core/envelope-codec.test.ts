@@ -100,7 +100,8 @@ describe("a tenant's envelope", () => {
     { v: 3, source: 'shop/acme' },
     { v: 3, tenantId: undefined },
     { v: 3, tenantId: 'acme#1' },
-    { v: 4 },
+    { v: 4, tenantId: 'acme#1' },
+    { v: 5 },
   ])('is unreadable with the fields %j', (fields) => {
     const text = JSON.stringify({ ...JSON.parse(golden('event-v3.json')), ...fields });
 
