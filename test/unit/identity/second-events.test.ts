@@ -360,7 +360,7 @@ describe('a doubtful second event', () => {
 
     await h.send(h.current, order('paid'), order('refunded'));
 
-    expect(await h.json('events list --status parked')).toEqual([]);
-    expect((await h.items()).map(({ expiresAt }) => expiresAt?.N)).toEqual([expect.any(String)]);
+    expect(await h.json('events list --status parked')).toMatchObject([{ type: 'refunded' }]);
+    expect((await h.items()).find(({ id }) => id?.S === 'shop#1001')?.['expiresAt']).toBeDefined();
   });
 });

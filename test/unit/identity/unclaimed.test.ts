@@ -117,3 +117,47 @@ describe('an ignored event whose ID another event has', () => {
     expect(await h.withPayload()).toEqual([`shop#${shipped.eventId}`]);
   });
 });
+
+describe.each(['inline', 'queued'])('with process: %s, a second event that is parked without a handler', (process) => {
+  async function whileFirstFails() {
+    const h = await anOrderBook({
+      on: { paid: () => Promise.reject(new Error('unavailable')) },
+      unhandled: 'park',
+      process,
+    });
+    await h.send(h.paidOnly, order('paid'), order('refunded'));
+    return h;
+  }
+
+  it('is discarded without the first one', async () => {
+    const h = await whileFirstFails();
+
+    expect((await h.run('dlq discard --all --reason test --yes')).code).toBe(0);
+
+    expect([await h.result(), await h.balances()]).toEqual([applied(1), { 1001: 1 }]);
+    expect(await h.json('events list --status discarded')).toMatchObject([{ type: 'refunded' }]);
+  });
+
+  it('is applied once by a forced redrive, although it is resent', async () => {
+    const h = await whileFirstFails();
+    await h.result();
+
+    await h.run('dlq redrive --all --yes');
+    expect(await h.result()).toEqual(SECOND_PARKED);
+    await h.run('dlq redrive --all --process-ambiguous --yes').then(h.current.work);
+    await h.send(h.current, order('refunded'));
+
+    expect(await h.result()).toEqual(applied(2));
+  });
+
+  it("is not what the first one's own retry is", async () => {
+    const h = await whileFirstFails();
+
+    await h.send(
+      h.redefine((r) => ({ provider: r.hmac(SHOP), on: { other: count }, unhandled: 'park' })),
+      order('paid'),
+    );
+
+    expect(h.parked().map(({ eventId }) => eventId)).toContain('1001');
+  });
+});

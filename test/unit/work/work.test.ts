@@ -165,7 +165,7 @@ describe("an event's queue message", () => {
     expect(await receiver.work()).toBe('done');
     expect(lastOutcome(receiver)).toEqual({ kind: 'parked', reason, attempt: 0 });
     expect(receiver.parked()).toMatchObject([{ parked: { reason } }]);
-    expect(receiver.stage.calls).toEqual([]);
+    expect(receiver.stage.calls.filter(({ name }) => name !== 'GetItemCommand')).toEqual([]);
   });
 });
 
