@@ -47,6 +47,15 @@ export async function* recordsUnderEarlierIds<Stored extends Pick<InboundEvent, 
   }
 }
 
+/** The erasure of an event under the ID that 0.23.1 gave it, if that ID has changed since. Other events cost no read. */
+export async function erasureUnderFormerId<Erasure>(
+  read: (key: string) => Promise<{ readonly erased?: Erasure | undefined } | undefined>,
+  { source, idRule, earlierIds }: Pick<InboundEvent, 'source' | 'idRule' | 'earlierIds'>,
+): Promise<Erasure | undefined> {
+  const former = earlierIds?.find((earlier) => earlier.idRule === idRule && earlier.onOtherBody === 'duplicate');
+  return former && (await read(inboxKey(source, former.eventId)))?.erased;
+}
+
 /** Whether an erased record still has responses or effects, which the `events erase` of 0.3.0 did not remove. */
 export const isPartlyErased = async (
   { key, responses }: { readonly key: string; readonly responses?: unknown },

@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { hours, toIso } from '../../../lambda/core/time.ts';
 import { type Handler, twitch } from '../../../lambda/oncehook.ts';
 import { aForwarder } from '../../support/flows/a-forwarder.ts';
+import { SHOP } from '../../support/flows/a-receiver.ts';
+import { noise } from '../../support/history/test-system.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { EVENTS } from '../../support/receiver.ts';
 import { applied, count, type Definition, oneSource, type Sent } from '../../support/releases/one-source.ts';
@@ -172,4 +174,57 @@ describe.each(CHANGED)('%s', (_name, define, sent) => {
       (await h.items()).filter(({ record, expiresAt }) => record !== undefined && expiresAt === undefined),
     ).toEqual([]);
   });
+});
+
+describe('history', () => {
+  it.each(CHANGED)('does not store %s again after an erasure under its former ID', async (_name, define, sent) => {
+    const h = await oneSource((r) => ({ ...define(r), process: 'queued' }));
+    await h.send(h.previous, sent);
+    const [{ eventId }] = await h.json('events list');
+    await h.run('events erase shop', eventId, '--reason', 'test', '--yes');
+
+    await h.send(h.current, sent);
+
+    expect((await h.items()).filter(({ payload }) => payload !== undefined)).toEqual([]);
+  });
+
+  it.each([
+    ['small', ''],
+    ['large', noise(30_000)],
+  ])('keeps one record and one %s body of a queued event that gets its current ID', async (_size, note) => {
+    const h = await oneSource((r) => ({ provider: r.postmark(), process: 'queued' }));
+    await h.previous.deliver('shop', { ...(click.body as object), note });
+
+    await h.current.work();
+    const events = await h.json('events list');
+    await h.run('events erase shop', events[0].eventId, '--reason', 'test', '--yes');
+
+    expect(events).toMatchObject([{ status: 'processed' }]);
+    expect((await h.items()).filter(({ payload }) => payload !== undefined)).toEqual([]);
+    expect([...h.stored.keys()].filter((key) => key.includes('-'))).toEqual([]);
+  });
+
+  it('keeps one record of an event whose missing ID was found, and a new one if it is missing again', async () => {
+    const h = await oneSource((r) => ({ provider: r.hmac(SHOP) }));
+    const misspelled = h.redefine((r) => ({ provider: r.hmac({ ...SHOP, id: '$.eventId' }) }));
+    const paid = { body: { id: 1001, type: 'paid' } };
+    await h.send(misspelled, paid);
+
+    await h.run('dlq redrive --all --yes').then(h.current.work);
+    expect(await h.json('events list')).toMatchObject([{ eventId: '1001' }]);
+    await h.send(misspelled, paid);
+
+    expect(await h.json('events list --status parked')).toHaveLength(1);
+  });
+});
+
+it("the previous release's worker leaves the Drops of one message to the current one", async () => {
+  const h = await oneSource((r) => ({ provider: r.twitch(), process: 'queued' }));
+  const { body, ...sending } = drops('m1', 'd1', 'd2');
+  await h.current.deliver('shop', body, sending);
+
+  await h.previous.work();
+
+  expect([await h.balances(), h.parked()]).toEqual([{}, []]);
+  expect(await h.result()).toEqual(applied(2));
 });
