@@ -59,7 +59,9 @@ describeStores({
       [SECONDS, MS - 1, 'apply', 'MixedUnits'],
       [SECONDS, MS, undefined, 'MixedUnits'],
       [SECONDS, MS, 'apply', 'processed'],
-      [SECONDS, MS + 1, undefined, 'processed'],
+      [SECONDS, MS + 1, undefined, 'MixedUnits'],
+      [SECONDS, MS + 1, 'apply', 'processed'],
+      [SECONDS, MS + 1000, undefined, 'processed'],
       [7, MS, undefined, 'processed'],
     ]),
 
