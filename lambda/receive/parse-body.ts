@@ -71,9 +71,11 @@ function decodeBody(format: BodyFormat, bytes: Uint8Array): { readonly value: un
 
 /** The JSON in a body, which a form holds percent-encoded. */
 export function jsonBytesOf(format: BodyFormat, bytes: Uint8Array): Uint8Array {
-  const isForm =
-    format === 'json-or-form-payload' && Buffer.from(bytes.subarray(0, FORM_START.length)).toString() === FORM_START;
-  return isForm ? Buffer.from(new URLSearchParams(Buffer.from(bytes).toString()).get('payload') ?? '') : bytes;
+  if (format !== 'json-or-form-payload') return bytes;
+  // The decoder removes a byte order mark, of three bytes.
+  const textOf = (part: Uint8Array): string => new TextDecoder().decode(part);
+  if (!textOf(bytes.subarray(0, FORM_START.length + 3)).startsWith(FORM_START)) return bytes;
+  return Buffer.from(new URLSearchParams(textOf(bytes)).get('payload') ?? '');
 }
 
 const UTF_8 = new TextDecoder('utf-8', { fatal: true });

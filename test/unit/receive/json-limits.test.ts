@@ -30,7 +30,8 @@ it.each([
 ])('a form whose payload has %i levels gets %i', async (levels, status) => {
   const { deliver } = await receiverOf(preset('json-or-form-payload'));
 
-  expect((await deliver(`payload=${encodeURIComponent(nested(levels))}`)).statusCode).toBe(status);
+  for (const mark of ['', '\uFEFF'])
+    expect((await deliver(`${mark}payload=${encodeURIComponent(nested(levels))}`)).statusCode).toBe(status);
 });
 
 it('a text body can have any number of brackets', async () => {
