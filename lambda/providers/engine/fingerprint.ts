@@ -45,8 +45,15 @@ function withoutStamps({ scheme }: AnyPreset, body: unknown): unknown {
 /** A hash of a parsed value for use in an event ID. It ignores the order of keys. */
 export const hashOfValue = (value: unknown): string => sha256Hex(canonical(value)).slice(0, 32);
 
+/** JSON has no big integers, and writes an infinite number, such as a parsed `1e999`, as `null`. */
+const isBeyondJson = (value: unknown): boolean =>
+  typeof value === 'number' ? !Number.isFinite(value) : typeof value === 'bigint';
+
 /** Deeper values are left out, so that the result never depends on the size of the stack. */
 const MAX_DEPTH = 500;
+
+/** An object with more keys is usually a map, whose keys do not repeat. Its path in the tree would only take memory. */
+const MAX_PATH_KEYS = 64;
 
 /** A node of a tree in which each path spells the keys of an object, in their given order. */
 interface KeyPath {
@@ -64,7 +71,15 @@ function canonical(root: unknown): string {
   const ids = new Map<string, number>();
   const paths: KeyPath = { next: new Map() };
 
+  function newShape(keys: string[]): NonNullable<KeyPath['shape']> {
+    const name = JSON.stringify(keys.sort());
+    const id = ids.get(name) ?? ids.size;
+    ids.set(name, id);
+    return { id, keys };
+  }
+
   function shapeOf(keys: string[]): NonNullable<KeyPath['shape']> {
+    if (keys.length > MAX_PATH_KEYS) return newShape(keys);
     let path = paths;
     for (const key of keys) {
       let next = path.next.get(key);
@@ -74,16 +89,12 @@ function canonical(root: unknown): string {
       }
       path = next;
     }
-    if (path.shape !== undefined) return path.shape;
-    const name = JSON.stringify(keys.sort());
-    const id = ids.get(name) ?? ids.size;
-    ids.set(name, id);
-    path.shape = { id, keys };
+    path.shape ??= newShape(keys);
     return path.shape;
   }
 
   function asLists(value: unknown, depth: number): unknown {
-    if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? ['n', String(value)] : value;
+    if (typeof value !== 'object' || value === null) return isBeyondJson(value) ? ['n', String(value)] : value;
     if (depth > MAX_DEPTH) return [];
     if (value instanceof Uint8Array) return ['b', sha256Hex(value)];
     if (!isRecord(value)) return ['a', Object.values(value).map((each) => asLists(each, depth + 1))];

@@ -30,6 +30,9 @@ it('values that differ only in their keys, types or nesting have different hashe
     { b: 1 },
     { a: '1' },
     { a: 1n },
+    { a: null },
+    JSON.parse('{"a":1e999}'),
+    JSON.parse('{"a":-1e999}'),
     { a: ['n', '1'] },
     [0, 1],
     { a: 1, b: 2 },
@@ -39,4 +42,12 @@ it('values that differ only in their keys, types or nesting have different hashe
   ];
 
   expect(new Set(values.map(hashOfValue)).size).toBe(values.length);
+});
+
+it.each([64, 65])('the hash of an object with %i keys depends on their names, and not on their order', (length) => {
+  const entries = Array.from({ length }, (_, n) => [`k${n}`, n]);
+  const hashOf = (second: typeof entries) => hashOfValue([entries, second].map(Object.fromEntries));
+
+  expect(hashOf(entries.toReversed())).toBe(hashOf(entries));
+  expect(hashOf(entries.with(0, ['k', 0]))).not.toBe(hashOf(entries));
 });
