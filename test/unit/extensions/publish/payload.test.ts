@@ -293,14 +293,23 @@ describe('a string that contains a removed secret', () => {
       url: `https://example.com/checkout/${plain}`,
       next: [{ url: `https://example.com/?a=${encoded}&b=${encoded}` }],
     });
-    const body = checkout({ client_secret: 'polar_c_a+b', ...urls('polar_c_a+b', 'polar_c_a%2Bb') });
+    const body = checkout({ client_secret: 'polar_c_01234a+b', ...urls('polar_c_01234a+b', 'polar_c_01234a%2Bb') });
 
     expect(await arrived(polar(), body)).toEqual(inBoth(JSON.stringify(checkout(urls('REDACTED', 'REDACTED')))));
   });
 
-  it('is unchanged if the secret is short enough to be there by chance', async () => {
-    const body = checkout({ client_secret: '123456', order: 'A-01234567' });
+  it.each(['123456', '12345678', 'marketing', 'fifteen+letters'])(
+    'loses %s only as a whole query value',
+    async (secret) => {
+      const encoded = encodeURIComponent(secret);
+      const fields = (value: string) => ({
+        id: `8${secret}90`,
+        email: `${secret}@example.com`,
+        url: `https://example.com/${encoded}?a=${value}&b=${encoded}0&c=0${encoded}&d=${value}#top`,
+      });
+      const body = checkout({ client_secret: secret, ...fields(encoded) });
 
-    expect(await arrived(polar(), body)).toEqual(inBoth(JSON.stringify(checkout({ order: 'A-01234567' }))));
-  });
+      expect(await arrived(polar(), body)).toEqual(inBoth(JSON.stringify(checkout(fields('REDACTED')))));
+    },
+  );
 });
