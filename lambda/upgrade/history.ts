@@ -47,13 +47,21 @@ export async function* recordsUnderEarlierIds<Stored extends Pick<InboundEvent, 
   }
 }
 
-/** The erasure of an event under the ID that 0.23.1 gave it, if that ID has changed since. Other events cost no read. */
+type WithIds = Pick<InboundEvent, 'source' | 'idRule' | 'earlierIds'>;
+
+/** The key that 0.23.1 gave an event, if its ID has changed since. */
+export function formerKeyOf({ source, idRule, earlierIds }: WithIds): string | undefined {
+  const former = earlierIds?.find((earlier) => earlier.idRule === idRule && earlier.onOtherBody === 'duplicate');
+  return former && inboxKey(source, former.eventId);
+}
+
+/** The erasure of an event under its former key. Other events cost no read. */
 export async function erasureUnderFormerId<Erasure>(
   read: (key: string) => Promise<{ readonly erased?: Erasure | undefined } | undefined>,
-  { source, idRule, earlierIds }: Pick<InboundEvent, 'source' | 'idRule' | 'earlierIds'>,
+  event: WithIds,
 ): Promise<Erasure | undefined> {
-  const former = earlierIds?.find((earlier) => earlier.idRule === idRule && earlier.onOtherBody === 'duplicate');
-  return former && (await read(inboxKey(source, former.eventId)))?.erased;
+  const key = formerKeyOf(event);
+  return key === undefined ? undefined : (await read(key))?.erased;
 }
 
 /** Whether an erased record still has responses or effects, which the `events erase` of 0.3.0 did not remove. */

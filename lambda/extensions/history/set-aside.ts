@@ -11,12 +11,14 @@ import { OncehookError } from '../../core/errors.ts';
 import { secondIdOf } from '../../core/inbox/shared-id.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
+import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { StoredPayload } from './adapters/history-item.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { asMoved, type HistoryRecord, isCurrent, withExpiry } from './records/history-record.ts';
 
 export interface SetAsideDeps {
   readonly table: Pick<HistoryTable, 'read' | 'readPayload' | 'save'>;
+  readonly historyBodies: Pick<HistoryBodies, 'postponeCheck'>;
   readonly clock: Pick<Clock, 'now'>;
 }
 
@@ -35,7 +37,11 @@ export async function exchange(
   const now = deps.clock.now();
   const own = next.fingerprint && (await deps.table.read(secondIdOf(next.key, { digest: next.fingerprint })));
   const aside = own && own.isAside === true && isCurrent(own, now) ? own : undefined;
-  if (aside !== undefined && aside.erased === undefined) await save(deps, asMoved(aside, now), 'erase');
+  if (aside !== undefined && aside.erased === undefined) {
+    // The cleanup deletes the body once no record refers to it.
+    if (aside.bodyId !== undefined) await deps.historyBodies.postponeCheck(aside.bodyId, now);
+    await save(deps, asMoved(aside, now), 'erase');
+  }
   // A changed retry can take over the row of an event that was claimed, and then has that event's data.
   const mayBeRetry = previous.state === 'accepted' && previous.types[0] === next.types[0];
   return withExpiry({ ...next, erased: aside?.erased ?? (mayBeRetry ? previous.erased : undefined) }, now);

@@ -1,6 +1,8 @@
 /** The IDs that changed after 0.23.1. The deliveries are invented from vendors' pages, and none is a capture. */
 import { describe, expect, it } from 'vitest';
+import { HISTORY } from '../../../lambda/contract.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
+import { timeOf } from '../../../lambda/extensions/history/records/timeline.ts';
 import { type Handler, twitch } from '../../../lambda/oncehook.ts';
 import { aForwarder } from '../../support/flows/a-forwarder.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
@@ -186,6 +188,33 @@ describe('history', () => {
     await h.send(h.current, sent);
 
     expect((await h.items()).filter(({ payload }) => payload !== undefined)).toEqual([]);
+  });
+
+  it.each(CHANGED)('keeps one record of %s that is retried after the upgrade', async (_name, define, sent) => {
+    const h = await oneSource((r) => ({ ...define(r), process: 'queued' }));
+    await h.send(h.previous, sent);
+    const [{ eventId }] = await h.json('events list');
+
+    await h.send(h.current, sent, sent);
+
+    expect(await h.json('events list')).toMatchObject([{ eventId, status: 'processed' }]);
+    expect((await h.run('events erase shop', eventId, '--reason', 'test', '--yes')).code).toBe(0);
+    // The next cleanup deletes the body of a batch.
+    const isDue = (position = '') => timeOf(position) <= h.clock.now();
+    const left = (await h.items()).filter(({ payload }) => payload !== undefined);
+    expect(left.filter((item) => item['record'] !== undefined || !isDue(item[HISTORY.indexSortKey]?.S))).toEqual([]);
+  });
+
+  it("keeps the retry's record if the previous release kept none", async () => {
+    const h = await oneSource((r) => ({ provider: r.postmark(), process: 'queued', history: false }));
+    await h.send(h.previous, click);
+
+    await h.send(
+      h.redefine((r) => ({ provider: r.postmark(), process: 'queued' })),
+      click,
+    );
+
+    expect((await h.items()).filter(({ payload }) => payload !== undefined)).toHaveLength(1);
   });
 
   it.each([

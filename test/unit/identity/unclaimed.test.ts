@@ -1,8 +1,11 @@
 /** Two events with one ID stay apart although one of them has no handler, and so never claims the ID. */
 import { describe, expect, it } from 'vitest';
+import { HISTORY } from '../../../lambda/contract.ts';
 import { toIso } from '../../../lambda/core/time.ts';
+import { timeOf } from '../../../lambda/extensions/history/records/timeline.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
+import { noise } from '../../support/history/test-system.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { applied, count, oneSource, SECOND_PARKED, type Sent } from '../../support/releases/one-source.ts';
 import { addTo } from '../../support/releases/two-releases.ts';
@@ -103,6 +106,18 @@ describe('an ignored event whose ID another event has', () => {
     await h.send(h.current, order('refunded'));
 
     expect(await h.withPayload()).toEqual(['shop#1001']);
+  });
+
+  it('leaves its spare large body to the next cleanup if it later takes the ID', async () => {
+    const h = await anOrderBook();
+    const large = { body: { id: 1001, type: 'refunded', note: noise(30_000) } };
+    await h.send(h.paidOnly, order('shipped'), large);
+
+    await h.send(h.current, large);
+
+    const checks = (await h.items()).filter((item) => item[HISTORY.timeIndex]?.S?.startsWith('bodies'));
+    const isDue = checks.map((item) => timeOf(item[HISTORY.indexSortKey]?.S ?? '') <= h.clock.now());
+    expect(isDue.toSorted()).toEqual([false, true]);
   });
 
   it('keeps its erasure if it later takes the ID', async () => {
