@@ -2,6 +2,7 @@ import type { ITopic } from 'aws-cdk-lib/aws-sns';
 import type { SourceDescription } from '../lambda/authoring/describe-entry.ts';
 import type { EventHistory } from './history/event-history.ts';
 import type { Ingress } from './ingress/ingress.ts';
+import type { Keeper } from './keeper/keeper.ts';
 import type { Deliveries } from './outbox/deliveries.ts';
 import type { Outbox } from './outbox/outbox.ts';
 import type { Reconciliation } from './reconcile/reconciliation.ts';
@@ -20,6 +21,7 @@ export interface Parts extends PartProps {
   readonly receive: FunctionWithRole;
   readonly retries: Retries;
   readonly outbox: Outbox;
+  readonly keeper: Keeper;
   /** Absent unless the entry exports a `consumer`. */
   readonly consume: FunctionWithRole | undefined;
   /** Absent without `deliverTo`. */

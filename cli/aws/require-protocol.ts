@@ -43,3 +43,9 @@ async function readProtocol(target: DeploymentTarget, FunctionName: string): Pro
   if (Environment?.Variables === undefined) throw new UserError("The worker's variables are unreadable.");
   return Number(Environment.Variables[WORKER_PROTOCOL.variable] ?? 0);
 }
+
+/** The refusal of a command that reads parked work, which a stack of protocol 3 keeps only in its DLQs. */
+export const noParkedBucket = (): UserError =>
+  new UserError(
+    'This stack is too old for this command. Deploy this release to it, and until then use the CLI of 0.23.1. Nothing was changed.',
+  );

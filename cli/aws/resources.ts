@@ -24,16 +24,18 @@ export const PARTS = {
   apiKeysId: ['ApiKeysName', 'apiKeysId'],
   historyTable: ['HistoryTableName', 'tables', 'event-history'],
   bodiesBucket: ['BodiesBucketName', 'buckets', 'bodies'],
+  parkedBucket: ['ParkedBucketName', 'buckets', 'parked'],
 } as const;
 
 type Part = keyof typeof PARTS;
-/** Resources of optional features. */
+/** Resources of optional features, and those that only some commands need. */
 const OPTIONAL = [
   'deliveriesUrl',
   'deliveriesDlqUrl',
   'apiKeysId',
   'historyTable',
   'bodiesBucket',
+  'parkedBucket',
 ] as const satisfies readonly Part[];
 type OptionalPart = (typeof OPTIONAL)[number];
 

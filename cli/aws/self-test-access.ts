@@ -9,8 +9,8 @@ import { createHistoryBodies } from '../../lambda/extensions/history/adapters/hi
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { needsPolicy, withExplainedErrors } from './explain-error.ts';
-import { createHistoryObjects } from './history-objects.ts';
 import type { OwnTable } from './inspection.ts';
+import { createOperatorObjects } from './operator-objects.ts';
 import { functionNamesOf, receiverOf, resourcesOfStack } from './resources.ts';
 import { readStack } from './stack.ts';
 
@@ -41,7 +41,7 @@ export async function openSelfTestAccess(target: DeploymentTarget): Promise<Self
   const { bodiesBucket: bucket = '', historyTable = '' } = resources;
   const lambda = new LambdaClient(clientConfig(target, 'lambda'));
   const dynamodb = createDocumentClient(new DynamoDBClient(clientConfig(target, 'dynamodb')));
-  const objects = createHistoryObjects(clientConfig(target, 's3'), bucket, isLocal);
+  const objects = createOperatorObjects(clientConfig(target, 's3'), bucket, isLocal);
   const deleting = async (table: string, call: () => Promise<unknown>): Promise<void> => {
     await withExplainedErrors(
       { service: 'dynamodb', action: 'DeleteItem', resource: `table ${table}`, isLocal },

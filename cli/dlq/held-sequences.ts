@@ -1,7 +1,7 @@
 import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
+import { type DeadLetter, rowKeysOf } from '../../lambda/keep/dead-letter.ts';
 import { printable } from '../base/printable.ts';
 import type { EventServices } from '../records/event-services.ts';
-import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 
 /**
  * Returns a warning, keyed by the dead letter's identity, for each forwarded event that was the last to advance its

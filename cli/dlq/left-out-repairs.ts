@@ -27,7 +27,7 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
   function note(terminal: Pick<Terminal, 'note'>): void {
     for (const [source, { length }] of groupBy(keys, (key) => withoutTenant(splitKey(key).source))) {
       const options = Object.entries({
-        queue: queue === 'events' ? undefined : queue,
+        queue,
         source: forTenant(source, tenant),
         id,
         type,
@@ -38,7 +38,10 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
       })
         .flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${shellWord(String(value))}`))
         .join(' ');
-      const what = queue === 'events' ? plural(length, 'parked repair') : `${plural(length, 'message')} of a repair`;
+      const what =
+        queue === undefined || queue === 'events'
+          ? plural(length, 'parked repair')
+          : `${plural(length, 'message')} of a repair`;
       terminal.note(printable(`Left out: ${what}. To include repairs, run: ${suggest(`dlq ${verb} ${options}`)}`));
     }
   }

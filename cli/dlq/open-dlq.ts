@@ -1,61 +1,61 @@
-import type { DurationMs } from '../../lambda/core/time.ts';
-import type { OperatorQueue } from '../aws/operator-queue.ts';
 import { type EventServices, openEventServices } from '../records/event-services.ts';
 import type { Context } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
 import { withHolds } from './held-in-inbox.ts';
-import { withHistory } from './parked-in-history.ts';
-import type { DlqName } from './read-dead-letter.ts';
-import { type DlqScan, scanDeadLetters } from './scan-messages.ts';
+import { itemsOf, type ParkedScan, type ScanOptions, scanParked } from './scan-parked.ts';
 import { createTagFilter, type TagFilter } from './select-by-tag.ts';
-import type { DlqFilter } from './select-messages.ts';
+import type { DlqChoice } from './select-messages.ts';
 
 export interface OpenDlq extends EventServices, Pick<TagFilter, 'isTenantsTag'> {
-  readonly dlq: OperatorQueue;
-  /** Runs `work` on the DLQ's messages, followed by those that only history or the inbox has. */
-  scanDlq<T>(hide: DurationMs, work: (scan: DlqScan, interruption: AbortSignal) => Promise<T>): Promise<T>;
+  /** Runs `work` on what is parked. Ctrl-C stops it between items. */
+  scanDlq<T>(work: (scan: ParkedScan, interruption: AbortSignal) => Promise<T>): Promise<T>;
 }
 
 /** What a command does with the messages. A redrive never selects one whose payload is gone. */
 export type DlqAccess = 'read' | 'redrive' | 'discard';
 
-interface UnqueuedOptions {
+interface ChoiceScanOptions {
   readonly interruption: AbortSignal;
   readonly access: DlqAccess;
   readonly onDenied?: (note: string) => void;
 }
 
-/** Extends a DLQ's messages with what is parked without being in SQS. */
-export function withUnqueued(
-  queue: DlqName,
-  scan: DlqScan,
+/** Scans the bucket, and then the messages that only the inbox has. A settled item is omitted unless it is named or discarded. */
+export async function scanChoice(
   services: EventServices,
-  { interruption, access, onDenied }: UnqueuedOptions,
-): DlqScan {
-  if (queue === 'events') return withHistory(scan, services, interruption, access === 'read' ? 'read' : 'write');
-  return queue === 'outbox' ? withHolds(scan, services, interruption, access !== 'redrive', onDenied) : scan;
+  { queue, id, keys }: Pick<DlqChoice, 'queue' | 'id' | 'keys'>,
+  { interruption, access, onDenied }: ChoiceScanOptions,
+): Promise<ParkedScan> {
+  const narrow: ScanOptions['narrow'] = (items) => {
+    if (keys !== undefined) return itemsOf(keys, items);
+    // An event's full key selects nothing else.
+    const named = itemsOf(id === undefined ? [] : [id], items).filter((item) => item.queue === 'events');
+    return named.length > 0 ? named : items;
+  };
+  const omitsSettled = access !== 'discard' && (id ?? keys) === undefined;
+  const scan = await scanParked(services, { queue, omitsSettled, narrow, interruption });
+  if (queue !== undefined && queue !== 'outbox') return scan;
+  return { ...scan, ...withHolds(scan, services, interruption, access !== 'redrive', onDenied) };
 }
 
-/** Opens the dead-letter queue that the options select. */
+/** Opens what the options select. @throws UserError if the deployment lacks the queue, or the bucket of parked work. */
 export async function openDlq(
-  options: DlqFilter & TargetOptions,
+  options: DlqChoice & TargetOptions,
   context: Context,
   access: DlqAccess,
 ): Promise<OpenDlq> {
   const deployment = await openTarget(options, context);
-  const dlq = await deployment.queue(`${options.queue}Dlq`);
+  await deployment.parked();
+  if (options.queue !== undefined) await deployment.queue(options.queue);
   const services = await openEventServices(deployment, context.clock);
   const { byTag, isTenantsTag } = await createTagFilter(services, options, context.terminal);
   return {
     ...services,
-    dlq,
     isTenantsTag,
-    scanDlq: (hide, work) =>
-      scanDeadLetters(dlq, hide, context, (scan, interruption) =>
-        work(
-          byTag(withUnqueued(options.queue, scan, services, { interruption, access, onDenied: context.terminal.note })),
-          interruption,
-        ),
-      ),
+    scanDlq: (work) =>
+      context.untilInterrupted(async (interruption) => {
+        const scan = await scanChoice(services, options, { interruption, access, onDenied: context.terminal.note });
+        return work({ ...scan, ...byTag(scan) }, interruption);
+      }),
   };
 }

@@ -1,33 +1,45 @@
-/** Outbox messages and outbound webhooks are parked in dead-letter queues of their own, apart from events. */
+/** Counts what is parked, and lists it for the console. */
 
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { isOnHold, stateOf } from '../../lambda/core/inbox/row-state.ts';
-import { seconds, toIso } from '../../lambda/core/time.ts';
+import { toIso } from '../../lambda/core/time.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
+import { type DeadLetter, DLQ_NAMES, type DlqName, isFromInbox, isHeld } from '../../lambda/keep/dead-letter.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isExpectedError } from '../base/expected-error.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
-import type { MessageQueue, ParkedCounts, ParkedMessage, ParkedMessages } from '../base/views.ts';
+import type {
+  EventRow,
+  MessageQueue,
+  ParkedCounts,
+  ParkedEvents,
+  ParkedMessage,
+  ParkedMessages,
+} from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
+import { listParked } from '../records/list-events.ts';
 import { readConsumerRows } from '../records/messages.ts';
 import { describeHeld, sampleHeld } from './held-in-inbox.ts';
-import { withUnqueued } from './open-dlq.ts';
-import { type DeadLetter, type DlqName, isFromInbox, isHeld } from './read-dead-letter.ts';
-import { scanMessages } from './scan-messages.ts';
+import { scanChoice } from './open-dlq.ts';
+import { itemsOf, type ScanOptions, scanParked } from './scan-parked.ts';
 import { listDeadLetters } from './select-messages.ts';
 
-/** @throws UserError if a queue cannot be read. */
+/** The number that the alarms see: the bucket's items, and the dead letters on their way there. */
+export async function countItems(deployment: Pick<Deployment, 'parked'>, queue: DlqName): Promise<number> {
+  const parked = await deployment.parked();
+  // The DLQ comes first, so that a dead letter which moves meanwhile is not missed.
+  return (await parked.countUnkept(queue)) + (await parked.list(queue)).length;
+}
+
+/** @throws UserError if a queue or the bucket cannot be read. */
 export async function countParked(deployment: Deployment): Promise<ParkedCounts> {
-  const depthOf = async (queue: DlqName): Promise<number> => (await deployment.queue(`${queue}Dlq`)).depth();
-  const [deadLetters, outbox, deliveries] = await Promise.all([
-    depthOf('events'),
-    depthOf('outbox'),
-    deployment.hasDeliveries ? depthOf('deliveries') : 0,
-  ]);
+  const [deadLetters = 0, outbox = 0, deliveries = 0] = await Promise.all(
+    DLQ_NAMES.map((queue) => countItems(deployment, queue)),
+  );
   return { deadLetters, outbox, deliveries, hasRepairs: deadLetters > 0 && (await hasRunRepairs(deployment)) };
 }
 
@@ -45,6 +57,7 @@ async function hasRunRepairs(deployment: Deployment): Promise<boolean> {
 export function describeParked(
   { deadLetters, outbox, deliveries, hasRepairs }: ParkedCounts,
   except?: DlqName,
+  label = 'Parked now',
 ): readonly string[] {
   const queues = [
     ['events', deadLetters, `${plural(deadLetters, 'event')}${hasRepairs ? ' (including any repairs)' : ''}`, ''],
@@ -53,7 +66,7 @@ export function describeParked(
   ] as const;
   return queues
     .filter(([queue, count]) => count > 0 && queue !== except)
-    .map(([, , counted, option]) => `Parked now: about ${counted}. See: ${suggest(`dlq list${option}`)}`);
+    .map(([, , counted, option]) => `${label}: about ${counted}. See: ${suggest(`dlq list${option}`)}`);
 }
 
 /** Points from a list of one dead-letter queue to the others. */
@@ -61,9 +74,10 @@ export async function noteOtherQueues(
   services: EventServices,
   listed: DlqName,
   terminal: Pick<Terminal, 'note'>,
+  label?: string,
 ): Promise<void> {
   try {
-    for (const line of describeParked(await countParked(services.deployment), listed)) terminal.note(line);
+    for (const line of describeParked(await countParked(services.deployment), listed, label)) terminal.note(line);
     if (listed !== 'outbox')
       for (const line of describeHeld(await sampleHeld(services))) terminal.note(`Held: ${line}`);
   } catch (error) {
@@ -74,27 +88,51 @@ export async function noteOtherQueues(
 
 const MAX_LISTED = 1000;
 
-/** Short, because a console that is closed during a scan leaves the messages hidden this long. */
-const HIDE = seconds(60);
+/** The parked events that the tables show, and those that only the bucket has, such as one that SQS has moved. */
+export async function listParkedEvents(services: EventServices): Promise<ParkedEvents> {
+  const { events, isTruncated } = await listParked(services);
+  if (isTruncated) return { events, isTruncated };
+  const narrow: ScanOptions['narrow'] = (items) => {
+    const shown = new Set(
+      itemsOf(
+        events.map(({ key }) => key),
+        items,
+      ),
+    );
+    return items.filter((item) => !shown.has(item)).slice(0, MAX_LISTED);
+  };
+  const others = new Map<string, EventRow>();
+  const scan = await scanParked(services, { queue: 'events', omitsSettled: true, narrow });
+  for await (const deadLetters of listDeadLetters(scan, {}))
+    for (const each of deadLetters) if (each.kind === 'event') others.set(each.identity, toParkedEvent(each));
+  return { events: [...events, ...others.values()], isTruncated };
+}
 
-/** Lists a dead-letter queue. Like `dlq list`, it hides the messages from other operators while it runs. */
+const toParkedEvent = ({ identity, envelope, reason }: Extract<DeadLetter, { readonly kind: 'event' }>): EventRow => ({
+  key: identity,
+  ...splitKey(identity),
+  type: envelope.types[0],
+  status: 'parked',
+  receivedAt: toIso(envelope.receivedAt),
+  attempts: 0,
+  tags: [],
+  lastError: envelope.wait?.parked?.lastError ?? null,
+  parkReason: reason,
+  payload: 'none',
+});
+
 export async function listParkedMessages(services: EventServices, queue: MessageQueue): Promise<ParkedMessages> {
-  const dlq = await services.deployment.queue(`${queue}Dlq`);
-  if (queue === 'deliveries' && (await dlq.depth()) === 0) return { messages: [], isTruncated: false };
   const found = new Map<string, ParkedMessage>();
-  const options = { hide: HIDE, interruption: new AbortController().signal, onHidden: () => {} };
-  const isTruncated = await scanMessages(dlq, options, async (inDlq) => {
-    const scan = withUnqueued(queue, inDlq, services, { interruption: options.interruption, access: 'read' });
-    let hasUnreadable = false;
-    for await (const deadLetters of listDeadLetters(scan, { queue })) {
-      for (const each of deadLetters) {
-        if (each.kind !== 'outbox') hasUnreadable = true;
-        else found.set(each.identity, mostTelling(toParkedMessage(each), found.get(each.identity)));
-      }
-      if (found.size >= MAX_LISTED) return true;
+  const scan = await scanChoice(services, { queue }, { interruption: new AbortController().signal, access: 'read' });
+  let hasOthers = false;
+  for await (const deadLetters of listDeadLetters(scan, { queue })) {
+    for (const each of deadLetters) {
+      if (each.kind !== 'outbox' || found.size >= MAX_LISTED) hasOthers = true;
+      else found.set(each.identity, mostTelling(toParkedMessage(each), found.get(each.identity)));
     }
-    return hasUnreadable || scan.missed() !== undefined;
-  });
+    if (hasOthers && found.size >= MAX_LISTED) break;
+  }
+  const isTruncated = hasOthers || scan.missed() !== undefined;
   const rows = await readConsumerRows(services, queue === 'outbox' ? [...found.keys()] : []);
   const messages = [...found.values()].map((message) => {
     const row = rows.get(message.key)?.row;
@@ -105,12 +143,9 @@ export async function listParkedMessages(services: EventServices, queue: Message
   return { messages: messages.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt)), isTruncated };
 }
 
-/** Of two dead letters of a message, prefers a replay's, and then the one that is certainly not a second copy. */
-function mostTelling(one: ParkedMessage, other: ParkedMessage | undefined): ParkedMessage {
-  if (other === undefined) return one;
-  if (one.receivedAt !== other.receivedAt) return one.receivedAt > other.receivedAt ? one : other;
-  return one.parkReason === 'permanent' ? other : one;
-}
+/** Of two payloads of a message, prefers a replay's. */
+const mostTelling = (one: ParkedMessage, other: ParkedMessage | undefined): ParkedMessage =>
+  other !== undefined && other.receivedAt > one.receivedAt ? other : one;
 
 /** The console discards all messages of one reason by their IDs, so it must show the reason that the row has now. */
 function reasonOf({ parkReason }: ParkedMessage, row: InboxRow | undefined): ParkedMessage['parkReason'] {

@@ -4,12 +4,11 @@ import { splitTenant, tenantFieldOf } from '../../lambda/core/inbox/tenant-keys.
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import { type DeadLetter, isFromInbox, isGone, isHeld } from '../../lambda/keep/dead-letter.ts';
 import type { Terminal } from '../base/ports.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
 import { shownError } from '../records/shown-text.ts';
 import { createTenantCounts } from '../toolkit/tenant-counts.ts';
-import { isFromHistory } from './parked-in-history.ts';
-import { type DeadLetter, isFromInbox, isGone, isHeld } from './read-dead-letter.ts';
 
 /**
  * A message's `--json` output, without its body.
@@ -38,7 +37,6 @@ export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: Failure
         body: isStored(body)
           ? { bucket: body.bucket, key: body.key }
           : { bytes: envelope.decodedOffset ?? body.bytes.length },
-        ...(isFromHistory(deadLetter.message) && { body: { history: true } }),
         ...common,
       };
     }

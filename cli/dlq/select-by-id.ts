@@ -10,23 +10,25 @@
 import { consumerKey, eventOfMessage, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { DeadLetter } from '../../lambda/keep/dead-letter.ts';
 import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
 import { nothingChanged } from '../base/cli-error.ts';
 import { withoutBlankLines, withoutLineMarks } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
 import { splitKey } from '../records/event-summary.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
-import type { DlqScan } from './scan-messages.ts';
+import type { DlqScan } from './scan-parked.ts';
 import { type DlqFilter, listDeadLetters } from './select-messages.ts';
 
 /** The most IDs to list in an error message. Thousands of tenants can share one. */
 const MAX_NAMED = 20;
 
 /**
- * Finds all messages that match `id`, including the spares of one event. Returns none if the search was interrupted.
+ * Finds all items that match `id`, with each payload of one event. Returns none if the search was interrupted. An event's
+ * ID selects its messages only if the event itself is not parked.
  *
- * @param needs With `first`, an exact match ends the search, so its spares may be missing.
+ * @param needs With `first`, an exact match ends the search, so its other payloads may be missing. With `exact-messages`,
+ * only its own ID selects a message.
  * @throws UserError if `id` lacks its tenant, matches more than one event, or matches none in a search that missed messages.
  */
 export async function findDeadLetters(
@@ -34,17 +36,18 @@ export async function findDeadLetters(
   filter: DlqFilter,
   id: string,
   interruption: AbortSignal,
-  needs: 'all' | 'first' = 'all',
+  needs: 'all' | 'first' | 'exact-messages' = 'all',
 ): Promise<readonly DeadLetter[]> {
   const exact: DeadLetter[] = [];
-  const bare: DeadLetter[] = [];
+  const partial: DeadLetter[] = [];
   for await (const deadLetters of listDeadLetters(scan, filter)) {
     exact.push(...deadLetters.filter((deadLetter) => isNamed(deadLetter, id)));
-    bare.push(...deadLetters.filter((deadLetter) => hasPart(deadLetter, id)));
+    partial.push(...deadLetters.filter((each) => hasPart(each, id) && (needs !== 'exact-messages' || isEvent(each))));
     if (needs === 'first' && exact.length > 0) break;
   }
   if (interruption.aborted) return [];
-  if (exact.length > 0) return exact;
+  if (exact.length > 0) return eventsOrElse(exact);
+  const bare = eventsOrElse(partial);
   const missed = scan.missed();
   if (bare.length === 0 && missed !== undefined) {
     const notFound = `Message not found in the part of the DLQ that was read: ${printable(shellWord(id))}.`;
@@ -57,13 +60,17 @@ export async function findDeadLetters(
   if (identities.length <= 1 && !lacksTenant) return bare;
   const names = identities.slice(0, MAX_NAMED).map((identity) => printable(shellWord(identity)));
   const shown = [...names, ...(identities.length > MAX_NAMED ? ['…'] : [])].join(', ');
-  const noun = filter.queue === 'events' ? 'event' : 'message';
+  const noun = bare.some(isEvent) ? 'event' : 'message';
   throw nothingChanged(
     lacksTenant
       ? `This ID needs its tenant. It matches: ${shown}. Use one of these IDs, or add --tenant.`
       : `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs.`,
   );
 }
+
+const isEvent = ({ queue }: DeadLetter): boolean => queue === 'events';
+const eventsOrElse = (all: readonly DeadLetter[]): readonly DeadLetter[] =>
+  all.some(isEvent) ? all.filter(isEvent) : all;
 
 /** The test for `--ids`. It takes no part of an ID, so that a stray word cannot select a message. */
 export function createHasFullId(ids: readonly string[]): (deadLetter: DeadLetter) => boolean {

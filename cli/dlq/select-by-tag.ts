@@ -2,15 +2,14 @@
 
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
 import { tenantOfKey } from '../../lambda/core/inbox/tenant-keys.ts';
-import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
+import type { DeadLetter } from '../../lambda/keep/dead-letter.ts';
 import type { Terminal } from '../base/ports.ts';
 import { describeUntagged } from '../records/count-untagged.ts';
 import { type EventServices, requireHistory } from '../records/event-services.ts';
 import { keysOf } from '../records/find-repairs.ts';
 import { requireOneTag, resolveTag } from '../records/resolve-tag.ts';
 import { searchHistory } from '../records/search-history.ts';
-import { readDeadLetter } from './read-dead-letter.ts';
-import type { DlqScan } from './scan-messages.ts';
+import type { DlqScan } from './scan-parked.ts';
 import type { DlqFilter } from './select-messages.ts';
 
 export interface TagFilter {
@@ -23,7 +22,7 @@ export interface TagFilter {
 /** @throws UserError if there is a tag and history is off. */
 export async function createTagFilter(
   services: EventServices,
-  { tag: given, queue, source, tenant }: DlqFilter,
+  { tag: given, source, tenant }: DlqFilter,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<TagFilter> {
   if (given === undefined) return { isTenantsTag: false, byTag: (scan) => scan };
@@ -37,8 +36,7 @@ export async function createTagFilter(
   if (keys.size === 0) terminal.note('No event has this tag.');
   if (untagged !== undefined) terminal.note(untagged);
 
-  function isTagged(message: QueueMessage): boolean {
-    const deadLetter = readDeadLetter(queue, message);
+  function isTagged(deadLetter: DeadLetter): boolean {
     return keys.has(deadLetter.kind === 'outbox' ? eventOfMessage(deadLetter.name.id) : deadLetter.identity);
   }
 

@@ -4,6 +4,7 @@ import { tenantOfKey, withoutTenant } from '../../lambda/core/inbox/tenant-keys.
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
+import type { DeadLetter, DlqName } from '../../lambda/keep/dead-letter.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { requireSourceName } from '../base/known-source.ts';
 import { pastedIdAdvice, trimPasted } from '../base/pasted-text.ts';
@@ -14,12 +15,11 @@ import { suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { isList, listOfTypes } from '../toolkit/filter-values.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
-import { type DeadLetter, type DlqName, readDeadLetter } from './read-dead-letter.ts';
-import type { DlqScan } from './scan-messages.ts';
+import type { DlqScan } from './scan-parked.ts';
 
 /** A filter for DLQ messages. An absent field matches every message. */
 export interface DlqFilter extends SourceFilter {
-  readonly queue: DlqName;
+  readonly queue?: DlqName | undefined;
   /** Called for each message that would match with `withRepairs`. */
   readonly onRepair?: (deadLetter: DeadLetter) => void;
   /** An event's type, or the topic of an outbox message. */
@@ -78,7 +78,7 @@ const matchesFilter = (
   (because === undefined || reason === because);
 
 /**
- * Yields the matching messages of a DLQ in batches of up to ten. Pasted quotes are removed from the type filter only if
+ * Yields the matching messages of a DLQ in batches. Pasted quotes are removed from the type filter only if
  * no message has the type exactly as typed.
  *
  * @throws UserError if no message has the type and it looks like a list of types.
@@ -88,8 +88,7 @@ export async function* listDeadLetters(scan: DlqScan, filter: DlqFilter): AsyncI
   const cleaned = trimPasted(type);
   const fallback: DeadLetter[][] = [];
   let hasExact = false;
-  for (let batch = await scan.next(); batch.length > 0; batch = await scan.next()) {
-    const read = batch.map((message) => readDeadLetter(filter.queue, message));
+  for (let read = await scan.next(); read.length > 0; read = await scan.next()) {
     for (const { kind, identity, types, reason } of read)
       filter.seen?.add({
         source: kind === 'unreadable' ? undefined : withoutTenant(splitKey(identity).source),
@@ -111,10 +110,12 @@ export async function* listDeadLetters(scan: DlqScan, filter: DlqFilter): AsyncI
 
 export function noSuchMessage(id: string, filter: DlqFilter): UserError {
   const { tenant } = splitSourceFilter(filter);
-  const list = suggest(`dlq list --queue ${filter.queue}${sourceFlags({ tenant })}`);
+  const list = suggest(
+    `dlq list${filter.queue === undefined ? '' : ` --queue ${filter.queue}`}${sourceFlags({ tenant })}`,
+  );
   const where = tenant === undefined ? 'the DLQ' : 'the DLQ for this tenant';
   return new UserError(
-    `Message not found in ${where}: ${printable(shellWord(id))}. ${pastedIdAdvice(id) ?? `Check the ID with \`${list}\`.`} Messages are hidden while another operator reads the queue.`,
+    `Message not found in ${where}: ${printable(shellWord(id))}. ${pastedIdAdvice(id) ?? `Check the ID with \`${list}\`.`}`,
   );
 }
 

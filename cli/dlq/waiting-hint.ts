@@ -43,11 +43,12 @@ export async function pointToWaiting(
   choice: DlqChoice,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
-  const hint = choice.queue === 'events' ? await hintFor(services, choice).catch(unavailable) : undefined;
+  const hint = (choice.queue ?? 'events') === 'events' ? await hintFor(services, choice).catch(unavailable) : undefined;
   if (hint !== undefined) terminal.note(services.history === undefined ? `${hint} Both need event history.` : hint);
   if (choice.id === undefined) return;
   const hasParked = await pointToMessages(services, choice, terminal);
-  if (!hasParked && hint === undefined) await noteOtherQueues(services, choice.queue, terminal);
+  if (!hasParked && hint === undefined && choice.queue !== undefined)
+    await noteOtherQueues(services, choice.queue, terminal);
 }
 
 /** Describes the unfinished messages of the events that have the tag. */
@@ -65,6 +66,7 @@ async function describeTagged(
   const park = suggest(`events park --messages --tag ${shellWord(tag)}${sourceFlags({ tenant })}`);
   return [
     parked > 0 &&
+      queue !== undefined &&
       queue !== 'outbox' &&
       `Left out: ${plural(parked, 'parked outbox message')}. To select messages, add --queue outbox.`,
     parked < messages.length && printable(`Left out: ${waiting}. To move messages to the DLQ, run: ${park}`),
@@ -78,8 +80,8 @@ async function pointToMessages(
   terminal: Pick<Terminal, 'note'>,
 ): Promise<boolean> {
   const { deployment, inbox } = services;
-  if (queue === 'outbox') await pointToPark(services, id, terminal);
-  const keys = queue === 'events' ? keysOf(deployment, filter, id) : [];
+  if ((queue ?? 'outbox') === 'outbox') await pointToPark(services, id, terminal);
+  const keys = (queue ?? 'events') === 'events' ? keysOf(deployment, filter, id) : [];
   const parked = await Promise.all(keys.map((key) => inbox.read(key)))
     .then((rows) => rows.flatMap((row) => (row === undefined ? [] : summaryOf({ record: undefined, inbox: row }))))
     .then((events) => withConsumerStatus(services, events))

@@ -3,31 +3,31 @@ import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OtherPlaces } from '../../lambda/extensions/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
-import { READ_VISIBILITY_TIMEOUT, scanDeadLetters } from '../dlq/scan-messages.ts';
+import { scanParked } from '../dlq/scan-parked.ts';
 import { listDeadLetters } from '../dlq/select-messages.ts';
 import type { Context } from '../toolkit/context.ts';
 
 /**
- * Checks the queues for events that have no inbox row. It reads the events queue's depth immediately, and reads the DLQ
- * only when the first such event is looked up.
+ * Checks the queues for events that have no inbox row. It reads the events queue's depth immediately, and reads what is
+ * parked only when the first such event is looked up.
  */
 export async function openQueueLookup(
-  deployment: Pick<Deployment, 'queue'>,
+  deployment: Deployment,
   { name }: Source,
   window: DedupWindow | undefined,
-  context: Pick<Context, 'terminal' | 'untilInterrupted'>,
+  { clock, untilInterrupted }: Pick<Context, 'clock' | 'untilInterrupted'>,
 ): Promise<OtherPlaces> {
   let missed: string | undefined;
-  const readLetters = async () => {
-    const found = new Map<string, string>();
-    await scanDeadLetters(await deployment.queue('eventsDlq'), READ_VISIBILITY_TIMEOUT, context, async (scan) => {
-      for await (const deadLetters of listDeadLetters(scan, { queue: 'events', source: name })) {
+  const readLetters = () =>
+    untilInterrupted(async (interruption) => {
+      const found = new Map<string, string>();
+      const services = { deployment, clock, inbox: await deployment.inbox() };
+      const scan = await scanParked(services, { queue: 'events', interruption });
+      for await (const deadLetters of listDeadLetters(scan, { source: name }))
         for (const { identity, reason } of deadLetters) found.set(identity, reason);
-      }
       missed = scan.missed();
+      return found;
     });
-    return found;
-  };
   let letters: Promise<ReadonlyMap<string, string>> | undefined;
   return {
     window,

@@ -1,4 +1,4 @@
-import { METRICS, type MetricName, TOTALS_ONLY } from '../../lambda/contract.ts';
+import { isGauge, METRICS, type MetricName, TOTALS_ONLY } from '../../lambda/contract.ts';
 import type { SourceName } from '../../lambda/core/inbox/tenant-keys.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import type { MetricPeriod, MetricQuery, Metrics } from '../aws/metrics.ts';
@@ -52,7 +52,3 @@ const NAMES: readonly MetricName[] = [
   METRICS.duplicates,
   ...Object.values(METRICS).filter((name) => name !== METRICS.duplicates),
 ];
-
-/** Gauges are sampled, so their sum has no meaning. */
-const isGauge = (name: MetricName): boolean =>
-  name.endsWith('Ms') || name === METRICS.outboxStuck || name === METRICS.missing || name === METRICS.reconcileProblems;

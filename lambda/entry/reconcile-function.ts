@@ -4,6 +4,7 @@ import type { SQSClient } from '@aws-sdk/client-sqs';
 import { createReadRecords } from '../adapters/dynamodb/read-records.ts';
 import { translateError } from '../adapters/dynamodb/translate-error.ts';
 import { queueUnavailable } from '../adapters/queue-unavailable.ts';
+import type { ObjectStore } from '../adapters/s3/body-store.ts';
 import { readDepth } from '../adapters/sqs/queue-depth.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
@@ -11,12 +12,14 @@ import { createHistoryTable } from '../extensions/history/adapters/history-table
 import { createApiKeys } from '../extensions/reconcile/adapters/api-keys.ts';
 import { createReconcileSource, type ReconcileSourceDeps } from '../extensions/reconcile/reconcile-source.ts';
 import type { Serve } from '../function-parts.ts';
+import { createParkedStore } from '../keep/parked-store.ts';
 
 export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 'telemetry' | 'clock' | 'get' | 'post'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
   /** Absent when event history is off. */
   readonly historyTable?: string | undefined;
   readonly sqs: Pick<SQSClient, 'send'>;
+  readonly objects: ObjectStore;
   readonly secrets: Pick<SecretsManagerClient, 'send'>;
 }
 
@@ -38,10 +41,13 @@ export function createReconcileFunction(config: Environment<'reconcile'>, parts:
           throw translateError(error, 'read');
         }),
     },
-    depthOfDlq: () =>
-      readDepth(sqs, config.eventsDlqUrl).catch((error) => {
+    async listParked() {
+      // The DLQ comes first, because a dead letter moves from there to the bucket.
+      const depth = await readDepth(sqs, config.eventsDlqUrl).catch((error) => {
         throw queueUnavailable('read the queue depth', error);
-      }),
+      });
+      return depth > 0 ? () => true : createParkedStore(parts.objects, config.parkedBucket).listEventKeys();
+    },
   });
   return (event, invocation) => reconcileSource(String(event), invocation);
 }

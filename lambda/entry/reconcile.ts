@@ -6,6 +6,7 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { sources } from '#entry';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createGet, createPost } from '../adapters/http/request.ts';
+import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { createClient } from '../adapters/sdk-client.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemClock } from '../adapters/system.ts';
@@ -30,6 +31,7 @@ const reconcile = createReconcileFunction(config, {
   dynamodb: createDynamoClient(),
   historyTable: readHistoryConfig(process.env)?.table,
   sqs: createSqsClient(),
+  objects: createBodyStore(config.parkedBucket),
   secrets: createClient(SecretsManagerClient, 'SECRETS_MANAGER', 1500),
 });
 

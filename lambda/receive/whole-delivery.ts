@@ -20,14 +20,13 @@ export const wholeDeliveryRule: EventRule<never> = {
   },
 };
 
-/** The retention period of the dead-letter queue. */
-const DEAD_LETTERS_KEPT = days(14);
+/** How long a redelivered batch is not parked again. */
+const NOT_PARKED_AGAIN = days(14);
 
 /**
  * Describes a redelivered batch as a message that was sent before the batch was parked, so that it is not parked twice.
- * Once the dead letter may have expired, the batch is parked again.
  */
 export const redeliveryInfo = (receivedAt: EpochMs): MessageInfo => ({
-  sentAt: plus(receivedAt, -DEAD_LETTERS_KEPT),
+  sentAt: plus(receivedAt, -NOT_PARKED_AGAIN),
   isRedrive: false,
 });

@@ -15,6 +15,7 @@ export function readMessages(event: unknown): readonly QueueMessage[] {
     // Messages in a standard queue can have a group ID too, but there it identifies a tenant and does not imply
     // ordering.
     const groupId = text(at(record, 'eventSourceARN')).endsWith('.fifo') ? at(system, 'MessageGroupId') : undefined;
+    const sequenceNumber = at(system, 'SequenceNumber');
     return {
       messageId: text(at(record, 'messageId')),
       receipt: text(at(record, 'receiptHandle')),
@@ -23,6 +24,7 @@ export function readMessages(event: unknown): readonly QueueMessage[] {
       sentAt: instant(at(system, 'SentTimestamp')),
       firstReceivedAt: instant(at(system, 'ApproximateFirstReceiveTimestamp')),
       groupId: typeof groupId === 'string' ? groupId : undefined,
+      ...(typeof sequenceNumber === 'string' && { sequenceNumber }),
       attributes: attributesOf(at(record, 'messageAttributes')),
     };
   });
@@ -37,6 +39,10 @@ function attributesOf(given: unknown): Readonly<Record<string, string>> {
     }),
   );
 }
+
+/** The name of the queue that an SQS event comes from, or the empty string for any other event. */
+export const queueNameOf = (event: unknown): string =>
+  text(at(at(at(event, 'Records'), '0'), 'eventSourceARN')).replace(/.*[:/]/, '');
 
 const at = (value: unknown, name: string): unknown =>
   typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined;

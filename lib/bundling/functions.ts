@@ -1,7 +1,7 @@
 import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
 
 /** The Lambda functions. Each has an entry module in `lambda/entry/`. */
-export const FUNCTIONS = ['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const;
+export const FUNCTIONS = ['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile', 'keep'] as const;
 
 export type FunctionName = (typeof FUNCTIONS)[number];
 

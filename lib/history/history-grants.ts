@@ -13,6 +13,7 @@ export interface HistoryResources {
   readonly queue: IQueue;
   readonly bodies: IBucket;
   readonly deadLetters: IQueue;
+  readonly parked: IBucket;
 }
 
 type Grantee = 'receive' | 'work' | 'reconcile' | 'operator' | 'payloads';
@@ -24,6 +25,7 @@ export function historyGrants({
   queue,
   bodies,
   deadLetters,
+  parked,
 }: HistoryResources): Record<Grantee, readonly PolicyStatement[]> {
   const query = (indexes: readonly string[]): PolicyStatement =>
     new PolicyStatement({
@@ -44,6 +46,8 @@ export function historyGrants({
       query([HISTORY.timeIndex, HISTORY.bodyIndex]),
       allow(['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       putBodies(),
+      // The cleanup parks the events that only history has. The keys are hashes.
+      allow(['s3:ListBucket'], parked.bucketArn),
       allow(
         [
           'sqs:SendMessage',

@@ -1,9 +1,6 @@
 import { type IMetric, MathExpression, Metric, type MetricOptions, Stats } from 'aws-cdk-lib/aws-cloudwatch';
-import { METRICS, type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../lambda/contract.ts';
+import { isGauge, METRICS, type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../lambda/contract.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-
-/** Metrics that report a current total at each run. Summing their data points would count the same item repeatedly. */
-const GAUGES: readonly MetricName[] = [METRICS.outboxStuck, METRICS.missing, METRICS.reconcileProblems];
 
 /** The custom metrics that a receiver's functions emit. */
 export type OwnMetrics = ReturnType<typeof metricsIn>;
@@ -29,7 +26,7 @@ export function metricsIn(namespace: string) {
       if (!names.includes(name)) throw new UserError(`unknown metric ${name}; the metrics are ${names.join(', ')}`);
       if (source !== undefined && TOTALS_ONLY.has(name)) throw new UserError(`${name} is not reported per source`);
       return total(name, {
-        statistic: name.endsWith('Ms') || GAUGES.includes(name) ? Stats.MAXIMUM : Stats.SUM,
+        statistic: isGauge(name) ? Stats.MAXIMUM : Stats.SUM,
         ...(source !== undefined && { dimensionsMap: { [SOURCE_DIMENSION]: source } }),
       });
     },

@@ -13,7 +13,7 @@ import type { PartProps } from './part-props.ts';
  */
 export class EventsQueues extends Construct {
   readonly events: IQueue;
-  /** Parked events, with their raw bodies. */
+  /** Parked events on their way to the keeper. */
   readonly deadLetters: IQueue;
   /** Bodies that are too large for an SQS message. */
   readonly bodies: IBucket;

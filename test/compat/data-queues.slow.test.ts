@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { SQS } from '@aws-sdk/client-sqs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { hours } from '../../lambda/core/time.ts';
+import { parkedIn } from '../support/parked-in-emulator.ts';
 import { type Contents, hashObjects, RECORDINGS, startOn } from './data-folder/queue-scenario.ts';
 
 const releases = globSync('*/contents.json', { cwd: RECORDINGS }).map(dirname);
@@ -22,13 +23,15 @@ it.each(releases)('a --data folder written by %s keeps its messages, their delay
 
   const aws = await startOn(folder);
   onTestFinished(aws.stop);
+  // The keeper adopts the recorded dead letters without a command.
+  const kept = async () => (await parkedIn(aws).deadLetters('events')).map(({ message }) => message.body);
+  await expect.poll(kept).toEqual(messages['eventsDlq']?.map(({ Body }) => Body));
   await aws.mappings.pause();
   const sqs = new SQS({ endpoint: aws.endpoints.sqs, region: aws.region, credentials: { ...aws.credentials } });
   const receive = async (queue: string) =>
     (await sqs.receiveMessage({ QueueUrl: aws.queues[queue], MaxNumberOfMessages: 10 })).Messages ?? [];
 
-  expect(await hashObjects(aws)).toEqual(objects);
-  expect(await receive('eventsDlq')).toMatchObject(messages['eventsDlq'] ?? []);
+  expect(await hashObjects(aws)).toMatchObject(objects);
   expect([await receive('events'), await receive('outbox')]).toEqual([[], []]);
   vi.advanceTimersByTime(hours(2));
   expect({ events: await receive('events'), outbox: await receive('outbox') }).toMatchObject({

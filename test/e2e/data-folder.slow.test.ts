@@ -148,8 +148,8 @@ it('keeps a waiting event when it is stopped, and does not report it as discarde
 it('warns about the messages that a change of outboxFifo leaves in the old queue', async () => {
   const shop = aShop();
   const stopped = await shop.start();
-  const QueueUrl = shop.readState().queues['outboxDlq'] ?? '';
-  await new SQS(accessTo('sqs', shop.readState())).sendMessage({ QueueUrl, MessageBody: 'parked' });
+  const QueueUrl = shop.readState().queues['outbox'] ?? '';
+  await new SQS(accessTo('sqs', shop.readState())).sendMessage({ QueueUrl, MessageBody: 'waiting', DelaySeconds: 900 });
   pressCtrlC(stopped);
   await endOf(stopped);
 
@@ -223,14 +223,14 @@ describe('when the disk refuses a write', () => {
     const shop = aShop();
     const full = await shop.start([], MAX_FILE_BYTES);
     const open = () => new SQS(accessTo('sqs', shop.readState()));
-    const dlq = () => ({ QueueUrl: shop.readState().queues['eventsDlq'] });
+    const queue = () => ({ QueueUrl: shop.readState().queues['events'] });
 
-    const saved = await fill(() => open().sendMessage({ ...dlq(), MessageBody: filler }));
+    const saved = await fill(() => open().sendMessage({ ...queue(), MessageBody: filler, DelaySeconds: 900 }));
 
     expect(await endOf(full)).toBe(1);
     await expect.poll(full.printed).toContain(`oncehook: cannot write ${join(shop.data, 'fauxqs.db')}: `);
     await shop.start();
-    const { Attributes } = await open().getQueueAttributes({ ...dlq(), AttributeNames: ['All'] });
-    expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: String(saved) });
+    const { Attributes } = await open().getQueueAttributes({ ...queue(), AttributeNames: ['All'] });
+    expect(Attributes).toMatchObject({ ApproximateNumberOfMessagesDelayed: String(saved) });
   });
 });

@@ -98,10 +98,9 @@ beforeAll(async () => {
   tables = DynamoDBDocumentClient.from(dynamodb);
   sqs = new SQSClient({ endpoint: endpoints.sqs, region, credentials: { ...credentials } });
   // The stack sets the visibility timeout to six times the function timeout. Shorten it to just over the lease of a
-  // killed worker.
-  await sqs.send(
-    new SetQueueAttributesCommand({ QueueUrl: aws.queues['events'], Attributes: { VisibilityTimeout: '7' } }),
-  );
+  // killed worker. The batch of a killed keeper must return too, because `reconcile` lists the bucket only if the DLQ is empty.
+  for (const QueueUrl of [aws.queues['events'], aws.queues['eventsDlq']])
+    await sqs.send(new SetQueueAttributesCommand({ QueueUrl, Attributes: { VisibilityTimeout: '7' } }));
   useFaults();
 });
 afterAll(async () => {
@@ -195,6 +194,22 @@ async function useWork(): Promise<void> {
   ]);
 }
 
+/** Gives the keeper a dead letter whose body is gone and one that is settled, and runs its schedule. */
+async function useKeep(): Promise<void> {
+  runs += 1;
+  const eventId = `msg_${runs}_kept`;
+  await send(
+    aws.apiUrl,
+    'shop',
+    standardDelivery(aws.secrets['shop']?.[0] ?? '', eventId, 'moved', { shelf: eventId, sequence: 1 }),
+  );
+  const parked = { reason: 'permanent', lastError: undefined, payloadName: '*' } as const;
+  const body = { kind: 'stored', bucket: aws.buckets['bodies'] ?? '', key: 'gone' } as const;
+  const envelope = { source: 'shop', eventId, receivedAt: epochMs(Date.now()), headers: {}, body, wait: { parked } };
+  await fill('eventsDlq', [{ body: encodeEnvelope({ ...envelope, types: ['moved'] }) }]);
+  await aws.fireSchedule('keep');
+}
+
 /** Gives `consume` one message of each kind. */
 async function useConsume(): Promise<void> {
   runs += 1;
@@ -280,6 +295,7 @@ const USES: Readonly<Record<string, (() => Promise<unknown>) | undefined>> = {
   sweep: useSweep,
   consume: useConsume,
   reconcile: useReconcile,
+  keep: useKeep,
 };
 
 /**
@@ -287,7 +303,7 @@ const USES: Readonly<Record<string, (() => Promise<unknown>) | undefined>> = {
  * runs here. If a busy machine makes the sweep's send time out, it reschedules its rows and never tries to delete one.
  */
 async function repeatSchedules(isDue: (functionKey: string) => boolean): Promise<void> {
-  for (const key of ['sweep', 'reconcile']) if (isDue(key)) await USES[key]?.();
+  for (const key of ['sweep', 'reconcile', 'keep']) if (isDue(key)) await USES[key]?.();
 }
 
 async function unusedGrants(): Promise<readonly Access[]> {

@@ -76,7 +76,7 @@ describe('the test application on the local emulator', () => {
         outbox: expect.any(String),
         outboxDlq: expect.any(String),
       },
-      buckets: { bodies: expect.any(String) },
+      buckets: { bodies: expect.any(String), parked: expect.any(String) },
       secrets: { stripe: [expect.any(String)], github: [expect.any(String)], bazaar: [expect.any(String)] },
       signingSecretId: expect.any(String),
       metricNamespace: 'Oncehook/Oncehook-dev',

@@ -2,6 +2,7 @@ import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { covers, grantsOf } from '../../packages/local/gateway/iam/grants.ts';
+import { parkedIn } from '../support/parked-in-emulator.ts';
 import { aws, deliver, hub, ofShop, operatorPolicy, owe, owedAttributes, put } from './operator-fixture.ts';
 
 interface Command {
@@ -25,7 +26,6 @@ export const commands = (n: number): readonly Command[] => [
   { args: ['outbox', 'pending'] },
   { args: ['dlq', 'list'] },
   { args: ['dlq', 'list', '--queue', 'outbox'] },
-  // The body is missing from S3. S3 reports that as "not found" only to callers who may list the bucket.
   { args: ['dlq', 'show', `msg_gone_${n}`, '--body'], code: 1 },
   { args: ['stats', '--last', '1h'] },
   { args: ['secret', 'show', 'counted'] },
@@ -63,7 +63,8 @@ export async function prepare(n: number): Promise<void> {
   }
   await owe(`shop#msg_stuck_${n}#1`, { state: 'stuck', attempts: 20 });
   for (const name of ['drop', 'dead']) {
-    await put(aws.queues['eventsDlq'], envelope(name));
+    const body = await parkedIn(aws).objects.put(`shop/${name}_${n}`, Buffer.from(`{"data":{"n":"${name}${n}"}}`));
+    await put(aws.queues['eventsDlq'], envelope(name, { body: { kind: 'stored', ...body } }));
     await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes(`shop#msg_${name}_${n}#1`));
   }
   await put(

@@ -6,7 +6,6 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import {
   GetQueueAttributesCommand,
   type MessageAttributeValue,
-  PurgeQueueCommand,
   SendMessageCommand,
   SQSClient,
 } from '@aws-sdk/client-sqs';
@@ -16,10 +15,12 @@ import { openDeployment } from '../../cli/aws/deployment.ts';
 import { run } from '../../cli/run.ts';
 import { loadSources } from '../../cli/terminal/files.ts';
 import { createGet, createPost } from '../../lambda/adapters/http/request.ts';
+import { readDepth } from '../../lambda/adapters/sqs/queue-depth.ts';
 import { systemChance, systemClock } from '../../lambda/adapters/system.ts';
 import type { MetricName } from '../../lambda/contract.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { hours, plus, seconds } from '../../lambda/core/time.ts';
+import { DLQ_NAMES } from '../../lambda/keep/dead-letter.ts';
 import { defineSources, github } from '../../lambda/oncehook.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
 import type { Principal } from '../../packages/local/emulator/principal.ts';
@@ -29,6 +30,7 @@ import type { Template } from '../../packages/local/stack/template/template.ts';
 import { callerEnvironment, type LocalCaller } from '../../packages/local/test/fixtures/caller-environment.ts';
 import { TEST_ENTRY } from '../support/app/paths.ts';
 import { type CliRun, runCli } from '../support/cli/cli-process.ts';
+import { parkedIn } from '../support/parked-in-emulator.ts';
 import { API_KEY, type ProviderApiServer, startProviderApi } from '../support/provider-api.ts';
 import {
   type DeliveryResponse,
@@ -105,6 +107,7 @@ export async function startFixture(): Promise<void> {
   hub.events.push({ id: 'd-1', type: 'push', at: plus(systemClock.now(), -hours(1)) });
   await writeFile(entry, sourcesModule(ledger.url));
   const context = {
+    history: 'false',
     // Long enough for a CLI process to start on a busy machine while a handler is held.
     receiveTimeoutSeconds: '25',
     workTimeoutSeconds: '5',
@@ -243,9 +246,10 @@ export async function put(queueUrl: string | undefined, body: string, attributes
   await sqs.send(
     new SendMessageCommand({ QueueUrl: queueUrl, MessageBody: body, MessageAttributes: { ...attributes } }),
   );
+  // The keeper moves a dead letter on.
+  if (queueUrl?.includes('DeadLetters'))
+    await vi.waitFor(async () => expect(await readDepth(sqs, queueUrl)).toBe(0), POLLING);
 }
-
-export const purge = (QueueUrl: string | undefined): Promise<unknown> => sqs.send(new PurgeQueueCommand({ QueueUrl }));
 
 export const owedAttributes = (id: string): Attributes => ({
   id: text(id),
@@ -282,7 +286,8 @@ export async function takeSnapshot() {
       return [key, count];
     }),
   );
-  return { rows, counts: Object.fromEntries(counts), secrets: aws.secrets };
+  const parked = await Promise.all(DLQ_NAMES.map(parkedIn(aws).list));
+  return { rows, parked, counts: Object.fromEntries(counts), secrets: aws.secrets };
 }
 
 /**

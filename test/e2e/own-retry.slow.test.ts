@@ -3,13 +3,14 @@ import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
-import { ReceiveMessageCommand, SetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
+import { SetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient, GetCommand } from '@aws-sdk/lib-dynamodb';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readDepth } from '../../lambda/adapters/sqs/queue-depth.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
-import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { closeServer, listenOnLoopback } from '../../packages/local/base/loopback-server.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
+import { parkedIn } from '../support/parked-in-emulator.ts';
 import {
   type DeliveryResponse,
   githubDelivery,
@@ -90,6 +91,8 @@ beforeAll(async () => {
     new SetQueueAttributesCommand({ QueueUrl: aws.queues['events'], Attributes: { VisibilityTimeout: '7' } }),
   );
   skipping = skipQuietPeriods(aws);
+  // One scenario has no time for the keeper's cold start.
+  await aws.fireSchedule('keep');
 
   // Start these scenarios now, so that their timeouts overlap.
   await Promise.all([
@@ -132,19 +135,15 @@ async function accountOf(repository: string): Promise<Readonly<Record<string, un
   return (await tables.send(new GetCommand(key))).Item;
 }
 
-const parked = new Map<string, Envelope>();
-
-/** The event's message in the DLQ. */
+/** The event's only dead letter. */
 async function parkedEnvelope(repository: string): Promise<Envelope | undefined> {
-  const { Messages: messages = [] } = await sqs.send(
-    new ReceiveMessageCommand({ QueueUrl: aws.queues['eventsDlq'], MaxNumberOfMessages: 10 }),
+  await expect.poll(() => readDepth(sqs, aws.queues['eventsDlq'] ?? '')).toBe(0);
+  const all = (await parkedIn(aws).deadLetters('events')).flatMap((each) =>
+    each.kind === 'event' ? each.envelope : [],
   );
-  for (const { Body: body = '' } of messages) {
-    const envelope = decodeEnvelope(body);
-    expect(parked.has(envelope.eventId)).toBe(false);
-    parked.set(envelope.eventId, envelope);
-  }
-  return parked.get(idOf(repository));
+  const [envelope, ...others] = all.filter(({ eventId }) => eventId === idOf(repository));
+  expect(others).toEqual([]);
+  return envelope;
 }
 
 const bytesOf = ({ body }: Envelope): string | undefined =>

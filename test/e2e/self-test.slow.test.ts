@@ -70,8 +70,8 @@ it('passes with the two documented policies, runs no user code and leaves nothin
   } = await deepDoctor(aws, await withPolicies('OperatorPolicyArn', 'SelfTestPolicyArn'));
 
   expect(rest).toEqual({ code: 0, warn: [], fail: [] });
-  expect(ok.slice(-13)).toEqual([
-    ...['receive', 'work', 'dispatch', 'sweep', 'consume'].map((role) =>
+  expect(ok.slice(-14)).toEqual([
+    ...['receive', 'work', 'dispatch', 'sweep', 'keep', 'consume'].map((role) =>
       expect.stringMatching(`^${role} function: version \\d.*, cold start \\d+ ms`),
     ),
     'route of doctor: a 2 MB non-ASCII body arrived unchanged',
@@ -120,9 +120,9 @@ describe('doctor --deep diagnoses', () => {
   it('each missing permission that the self-test can check', async () => {
     const access = await openSelfTestAccess(place);
     // Permissions that the self-test does not check. History's bucket is among them because the worker cannot list it,
-    // so S3 would report a missing object there as access denied.
+    // so S3 would report a missing object there as access denied. Only its cleanup lists the bucket of parked work.
     const withoutProbe =
-      / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures| s3:(Put|Delete)Object|historybucket|documents\.json/i;
+      / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures| s3:(Put|Delete)Object|historybucket|^work .*parked|documents\.json/i;
     const grants = aws.gateway.iam.grants.filter((grant) => !withoutProbe.test(nameOf(grant)));
     const unnoticed: string[] = [];
     for (const grant of grants) {

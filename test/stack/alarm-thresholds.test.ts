@@ -28,7 +28,6 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
   ManyRefused: { quiet: [300, 300, 300, 99], firing: [300, 300, 300, 100] },
   SignedButRejected: { quiet: [], firing: [1] },
   Parked: { quiet: [], firing: [1] },
-  EventsDlq: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 0, 0] },
   EventWarnings: { quiet: [], firing: [1] },
   Failed: { quiet: [], firing: [1] },
   ReceiveErrors: { quiet: [0, 0, 0], firing: [0, 0, 1] },
@@ -38,12 +37,10 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
   OutboxStuck: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 1, 1] },
   OutboxOldest: { quiet: [0, 9 * MINUTE_MS, 10 * MINUTE_MS - 1], firing: [9 * MINUTE_MS, 10 * MINUTE_MS] },
   DispatchIteratorAge: { quiet: [10, 59 * MINUTE_MS], firing: [59 * MINUTE_MS, 60 * MINUTE_MS] },
-  OutboxDlq: { quiet: [0, 0], firing: [0, 1] },
   StreamFailures: { quiet: [0, 0], firing: [1, 0] },
   EventsInFlight: { quiet: [79_999, 79_999], firing: [0, 80_000] },
   DeliveriesInFlight: { quiet: [79_999, 79_999], firing: [0, 80_000] },
   HistoryOverdue: { quiet: [0, 1440 * MINUTE_MS - 1], firing: [0, 1441 * MINUTE_MS] },
-  DeliveriesDlq: { quiet: [0, 0], firing: [0, 1] },
 };
 
 describe('the alarms', () => {

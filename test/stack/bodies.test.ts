@@ -3,7 +3,7 @@ import { aStack, CORE } from '../support/stack/a-stack.ts';
 import { onlyResource } from '../support/stack/template.ts';
 
 const { template } = aStack(CORE);
-const { Properties: bucket } = onlyResource(template, 'AWS::S3::Bucket');
+const { Properties: bucket } = onlyResource(template, 'AWS::S3::Bucket', 'Retries');
 
 describe('the bodies bucket', () => {
   it('blocks public access through policies and ACLs', () => {
@@ -23,7 +23,7 @@ describe('the bodies bucket', () => {
   });
 
   it('denies requests without TLS, and grants nothing in its bucket policy', () => {
-    expect(onlyResource(template, 'AWS::S3::BucketPolicy').Properties.PolicyDocument.Statement).toEqual([
+    expect(onlyResource(template, 'AWS::S3::BucketPolicy', 'Retries').Properties.PolicyDocument.Statement).toEqual([
       expect.objectContaining({
         Effect: 'Deny',
         Action: 's3:*',
@@ -44,7 +44,7 @@ describe('the bodies bucket', () => {
     ['prod', 'RetainExceptOnCreate', 'Retain'],
     ['dev', 'Delete', 'Delete'],
   ])('in stage %s has the deletion policy %s', (stage, ...policies) => {
-    const found = onlyResource(aStack({ context: { ...CORE.context, stage } }).template, 'AWS::S3::Bucket');
+    const found = onlyResource(aStack({ context: { ...CORE.context, stage } }).template, 'AWS::S3::Bucket', 'Retries');
 
     expect([found.DeletionPolicy, found.UpdateReplacePolicy]).toEqual(policies);
   });

@@ -23,7 +23,7 @@ describe('a stack with deliverTo', () => {
 
     expect(kept.filter((id) => !all.includes(id))).toEqual([]);
     expect(added.length).toBeGreaterThan(0);
-    expect(added.filter((id) => !/^(Deliveries|ObservabilityDeliveries)/.test(id))).toEqual([]);
+    expect(added.filter((id) => !/^(Deliveries|ObservabilityDeliveries|KeeperWebhooks)/.test(id))).toEqual([]);
   });
 
   it('has delivery resources, variables and metrics that a stack without it lacks', () => {
@@ -166,23 +166,6 @@ describe('the deliveries queue', () => {
 
     expect(total(undefined, 0.5) / DAY_MS).toBeCloseTo(1, 1);
     expect(total(365 * DAY_MS, 1)).toBeLessThan((MessageRetentionPeriod * 1000) / 2);
-  });
-
-  it('has an alarm that fires when its DLQ is not empty', () => {
-    const alarm = Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).find(({ Properties }) =>
-      Properties.AlarmDescription.startsWith('DeliveriesDlq. Severity: high.'),
-    );
-
-    expect(alarm?.Properties).toMatchObject({
-      MetricName: 'ApproximateNumberOfMessagesVisible',
-      Threshold: 1,
-      Dimensions: [
-        {
-          Name: 'QueueName',
-          Value: { 'Fn::GetAtt': [expect.stringMatching(/^DeliveriesQueuesDeadLetters/), 'QueueName'] },
-        },
-      ],
-    });
   });
 });
 

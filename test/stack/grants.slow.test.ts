@@ -214,7 +214,7 @@ describe('every role', () => {
 });
 
 /** Object keys are content hashes, which are not known in advance, so this wildcard is allowed. */
-const OBJECTS = /^(RetriesQueuesBodies|History)Bucket\w+\.Arn(\/\*)+$/;
+const OBJECTS = /^((RetriesQueuesBodies|History)Bucket|Parked)\w+\.Arn(\/\*)+$/;
 
 const INDEXES = 'AccountsBE8A900E.Arn/index/*';
 

@@ -42,20 +42,19 @@ describe('the operator policy', () => {
       'lambda:GetFunctionConfiguration RetriesWorkFunction8897AE50.Arn',
       'lambda:ListEventSourceMappings *',
       expect.stringMatching(/^lambda:UpdateEventSourceMapping arn:.*:event-source-mapping:RetriesWorkEvents\w+$/),
-      's3:GetObject RetriesQueuesBodiesBucket83F77531.Arn/*',
-      's3:ListBucket RetriesQueuesBodiesBucket83F77531.Arn',
+      's3:DeleteObject Parked6D7C062F.Arn',
+      's3:DeleteObject Parked6D7C062F.Arn/*',
+      's3:GetObject Parked6D7C062F.Arn',
+      's3:GetObject Parked6D7C062F.Arn/*',
+      's3:ListBucket Parked6D7C062F.Arn',
+      's3:ListBucket Parked6D7C062F.Arn/*',
+      's3:PutObject RetriesQueuesBodiesBucket83F77531.Arn/*/*',
       'secretsmanager:DescribeSecret SigningSecret808474B8',
       'secretsmanager:GetSecretValue SigningSecret808474B8',
       'secretsmanager:PutSecretValue SigningSecret808474B8',
-      'sqs:ChangeMessageVisibility OutboxQueuesDeadLettersE08397B8.Arn',
-      'sqs:ChangeMessageVisibility RetriesQueuesDeadLetters4CC570D1.Arn',
-      'sqs:DeleteMessage OutboxQueuesDeadLettersE08397B8.Arn',
-      'sqs:DeleteMessage RetriesQueuesDeadLetters4CC570D1.Arn',
       'sqs:GetQueueAttributes OutboxQueuesDeadLettersE08397B8.Arn',
       'sqs:GetQueueAttributes RetriesQueuesDeadLetters4CC570D1.Arn',
       'sqs:GetQueueAttributes RetriesQueuesQueue8764B8F6.Arn',
-      'sqs:ReceiveMessage OutboxQueuesDeadLettersE08397B8.Arn',
-      'sqs:ReceiveMessage RetriesQueuesDeadLetters4CC570D1.Arn',
       'sqs:SendMessage OutboxQueuesQueue1E760BC0.Arn',
       'sqs:SendMessage RetriesQueuesQueue8764B8F6.Arn',
     ]);
@@ -65,13 +64,7 @@ describe('the operator policy', () => {
     const without = new Set(operatorGrants({ consumer: false }));
     const more = operatorGrants(DELIVERING).filter((grant) => !without.has(grant));
 
-    expect(more.map((grant) => grant.split(' ')[0])).toEqual([
-      'sqs:ChangeMessageVisibility',
-      'sqs:DeleteMessage',
-      'sqs:GetQueueAttributes',
-      'sqs:ReceiveMessage',
-      'sqs:SendMessage',
-    ]);
+    expect(more.map((grant) => grant.split(' ')[0])).toEqual(['sqs:GetQueueAttributes', 'sqs:SendMessage']);
     expect(more.every((grant) => / Deliveries/.test(grant))).toBe(true);
   });
 

@@ -18,6 +18,7 @@ describe('the stack outputs', () => {
       'EventsQueueUrl',
       'EventsDlqUrl',
       'BodiesBucketName',
+      'ParkedBucketName',
       'OutboxQueueUrl',
       'OutboxDlqUrl',
       'HistoryTableName',

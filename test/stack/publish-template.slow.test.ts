@@ -17,7 +17,7 @@ it('the publish template deploys its functions after the rule and the policies t
     .map(([id]) => id);
   const functions = resources.filter(([, { Type }]) => Type === 'AWS::Lambda::Function');
 
-  expect([needed.length, functions.length]).toEqual([3, 4]);
+  expect([needed.length, functions.length]).toEqual([3, 5]);
   for (const [id, { DependsOn }] of functions) expect(DependsOn, id).toEqual(expect.arrayContaining(needed));
 });
 

@@ -81,7 +81,7 @@ describe('the reconcile function', () => {
     ]);
   });
 
-  it("may only read inbox rows, its own secret and the DLQ's length, and write its log", () => {
+  it('may only read inbox rows, its own secret and which events are parked, and write its log', () => {
     const role = Object.entries(resourcesOfType(template, 'AWS::IAM::Role')).find(([id]) =>
       id.startsWith('ReconciliationReconcile'),
     )?.[1];
@@ -95,6 +95,7 @@ describe('the reconcile function', () => {
         Resource: { Ref: expect.stringMatching(/^ReconciliationApiKeys/) },
       },
       { Effect: 'Allow', Action: 'sqs:GetQueueAttributes', Resource: arnOf('RetriesQueuesDeadLetters') },
+      { Effect: 'Allow', Action: 's3:ListBucket', Resource: arnOf('Parked') },
       {
         Effect: 'Allow',
         Action: ['logs:CreateLogStream', 'logs:PutLogEvents'],

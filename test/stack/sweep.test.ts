@@ -4,7 +4,7 @@ import { lambda, onlyResource, resourcesOfType } from '../support/stack/template
 
 const { template } = aStack(CORE);
 const sweep = lambda(template, 'OutboxSweep').Properties;
-const rule = onlyResource(template, 'AWS::Events::Rule').Properties;
+const rule = onlyResource(template, 'AWS::Events::Rule', 'OutboxSweep').Properties;
 
 describe('the sweep', () => {
   it('runs every minute', () => {
@@ -21,7 +21,7 @@ describe('the sweep', () => {
   });
 
   it('is not retried by Lambda or EventBridge when a run fails or is late', () => {
-    expect(onlyResource(template, 'AWS::Lambda::EventInvokeConfig').Properties).toMatchObject({
+    expect(onlyResource(template, 'AWS::Lambda::EventInvokeConfig', 'OutboxSweep').Properties).toMatchObject({
       FunctionName: { Ref: expect.stringMatching(/^OutboxSweepFunction/) },
       MaximumRetryAttempts: 0,
       MaximumEventAgeInSeconds: 60,

@@ -41,7 +41,7 @@ describe('two receivers in one stack', () => {
       const own = of(id, 'AWS::CloudWatch::Alarm')
         .map(({ Namespace, Metrics }) => Namespace ?? Metrics.at(-1).MetricStat.Metric.Namespace)
         .filter((each) => !/^AWS\//.test(each));
-      expect(own).toEqual(Array(10).fill(namespace));
+      expect(own).toEqual(Array(11).fill(namespace));
     }
   });
 

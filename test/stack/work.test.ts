@@ -58,7 +58,7 @@ describe('the events queue', () => {
 });
 
 it("a stored body outlives its message's retention in the events queue plus the DLQ", () => {
-  const [rule] = onlyResource(template, 'AWS::S3::Bucket').Properties.LifecycleConfiguration.Rules;
+  const [rule] = onlyResource(template, 'AWS::S3::Bucket', 'Retries').Properties.LifecycleConfiguration.Rules;
   const days = ['RetriesQueuesQueue', 'RetriesQueuesDeadLetters'].map(
     (name) => queue(template, name).Properties.MessageRetentionPeriod / 86_400,
   );

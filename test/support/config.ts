@@ -25,6 +25,7 @@ export const CONFIG = {
   eventsQueueUrl: 'https://sqs.example/events',
   eventsDlqUrl: 'https://sqs.example/events-dlq',
   bodiesBucket: 'bodies',
+  parkedBucket: 'parked',
   outboxQueueUrl: 'https://sqs.example/outbox',
   outboxDlqUrl: 'https://sqs.example/outbox-dlq',
   outboxFifo: false,

@@ -1,4 +1,3 @@
-import { readDeadLetter } from '../../cli/dlq/read-dead-letter.ts';
 import { toOutgoing } from '../../cli/dlq/send-dead-letter.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
 import type { Exchange } from '../../lambda/adapters/provider-keys/https-request.ts';
@@ -16,6 +15,7 @@ import { epochMs, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { WorkParts } from '../../lambda/function-parts.ts';
+import { readDeadLetter } from '../../lambda/keep/dead-letter.ts';
 import type { HttpResponse } from '../../lambda/receive/respond.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
 import { CONFIG } from './config.ts';
@@ -84,7 +84,10 @@ export async function createReceiver(
   secrets: Readonly<Record<string, readonly string[]>>,
   maxBodyBytes = 1000,
   exchange: Exchange = async () => ({ kind: 'unavailable', reason: 'this test has no provider to ask' }),
-  given: Pick<WorkParts, 'history' | 'targets'> & { readonly stage?: DynamoStage; readonly telemetry?: Telemetry } = {},
+  given: Partial<Pick<WorkParts, 'history' | 'targets' | 'bodies'>> & {
+    readonly stage?: DynamoStage;
+    readonly telemetry?: Telemetry;
+  } = {},
 ): Promise<Receiver> {
   const stage = given.stage ?? (await createMemoryStage());
   const warnings: string[] = [];
@@ -126,7 +129,7 @@ export async function createReceiver(
     dynamodb: stage.client,
     sqs: queues.client,
     secretsManager: secretsManager as never,
-    bodies: given.history?.objects ?? objects.bodies,
+    bodies: given.history?.objects ?? given.bodies ?? objects.bodies,
     history: given.history,
     targets: given.targets,
     exchange,

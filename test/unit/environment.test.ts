@@ -4,7 +4,7 @@ import { CONFIG } from '../support/config.ts';
 
 const VALUES = { ...CONFIG, deliverTo: { billing: { url: 'https://billing.example.com/?key=hunter2' } } };
 
-describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const)(
+describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile', 'keep'] as const)(
   'the environment of the %s function',
   (name) => {
     const variables = writeEnvironment(name, VALUES);
@@ -20,7 +20,11 @@ describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 're
       const optional =
         name === 'sweep'
           ? ['ONCEHOOK_INBOX_TABLE', 'ONCEHOOK_DEDUP_WINDOW_DAYS']
-          : ['ONCEHOOK_TABLE_accounts', ...(name === 'consume' ? ['ONCEHOOK_SEQUENCES_TABLE'] : [])];
+          : [
+              'ONCEHOOK_TABLE_accounts',
+              ...(name === 'work' ? ['ONCEHOOK_PARKED_BUCKET'] : []),
+              ...(name === 'consume' ? ['ONCEHOOK_SEQUENCES_TABLE'] : []),
+            ];
       for (const variable of Object.keys(variables).filter((each) => !optional.includes(each))) {
         expect(() => readEnvironment(name, {})).toThrow(`${variable} must be `);
         expect(() => readEnvironment(name, { ...variables, [variable]: '' })).toThrow(`${variable} must be `);

@@ -1,11 +1,10 @@
 /** Finds a value outside the events that it selects: inside payloads, in unfinished or discarded rows, and in dead letters. */
 import { eventOfMessage, OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
-import { isStored } from '../../../lambda/core/queue/envelope.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
 import { matchesType } from '../../../lambda/core/wildcard.ts';
+import type { DeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import { looksLikeJson } from '../../../lambda/providers/engine/form.ts';
 import { matchesSource } from '../../base/source-filter.ts';
-import type { DeadLetter } from '../../dlq/read-dead-letter.ts';
 import { readRows } from '../../records/emissions.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey } from '../../records/event-summary.ts';
@@ -103,7 +102,7 @@ function itemOfRow(key: string): Item {
 async function contentOf({ deployment }: HistoryServices, deadLetter: DeadLetter): Promise<unknown> {
   if (deadLetter.kind !== 'event') return deadLetter.message.body;
   const { envelope } = deadLetter;
-  const bytes = isStored(envelope.body) ? await (await deployment.bodies()).get(envelope.body) : envelope.body.bytes;
+  const bytes = await (await deployment.parked()).readBody(deadLetter);
   const payload = bytes && (await payloadOf({ ...envelope, body: { kind: 'inline', bytes } }));
   const text = new TextDecoder().decode(payload?.bytes);
   return [text, looksLikeJson(text) ? [] : jsonInForm(text), envelope.wait?.parked?.lastError];

@@ -1,11 +1,11 @@
 /** Names each event and message that still has the value, with the commands that remove it. */
 import { consumerKey, OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import { type RowState, stateOf } from '../../../lambda/core/inbox/row-state.ts';
+import { QUEUE_RETENTION } from '../../../lambda/extensions/history/records/history-record.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { printable, shellWord } from '../../base/printable.ts';
 import { suggest } from '../../base/suggest.ts';
-import { QUEUE_RETENTION } from '../../dlq/parked-in-history.ts';
 import { readRows } from '../../records/emissions.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey, statusOf } from '../../records/event-summary.ts';
@@ -89,7 +89,7 @@ function stepsOfEvent({ key }: Remnant, { event, places, why }: Facts): readonly
   ];
 }
 
-/** @param isOld Whether SQS has deleted the dead letter of its last failure. */
+/** @param isOld Whether the dead letter of its last failure can have expired, before there was a keeper. */
 function stepsOfMessage(
   { key, messageId = '', webhookId }: Remnant,
   { event, places, why }: Facts,

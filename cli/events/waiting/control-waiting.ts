@@ -14,12 +14,17 @@
  * Parking does not claim the row, because a crash of the CLI would then count as a crashed attempt.
  */
 
+import { hasUniqueIds } from '../../../lambda/authoring/unique-ids.ts';
+import type { InboxRow } from '../../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { ANY_PAYLOAD } from '../../../lambda/core/queue/payload-name.ts';
 import { encodeRetryMessage } from '../../../lambda/core/queue/retry-message.ts';
 import { forDeadLetter } from '../../../lambda/core/queue/wait-state.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
-import { withExpiry } from '../../../lambda/extensions/history/records/history-record.ts';
+import { type HistoryRecord, withExpiry } from '../../../lambda/extensions/history/records/history-record.ts';
+import type { Deployment } from '../../aws/deployment.ts';
+import { unavailable } from '../../base/expected-error.ts';
 import type { ActionResult } from '../../base/views.ts';
 import { type EventServices, type HistoryServices, requireHistory } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
@@ -74,6 +79,7 @@ export const createPark =
     const parked = {
       reason: 'operator',
       lastError: lastError && { name: lastError.name, message: lastError.message },
+      payloadName: await nameOfPayload(deployment, record, seen.row),
     } as const;
     const body = await history.toMessage({ ...stored, wait: forDeadLetter(parked) });
     await (await deployment.queue('eventsDlq')).send({ body, attributes: {}, fifo: undefined });
@@ -92,5 +98,16 @@ export const createPark =
     await history.save(withExpiry({ ...record, state: 'parked', parkReason: 'operator', changedAt }, at));
     return { key, ok: true, message: 'parked' };
   };
+
+/** Names history's payload as the worker would. History keeps the first delivery, which need not be the row's. */
+async function nameOfPayload(
+  deployment: Deployment,
+  record: HistoryRecord,
+  row: InboxRow,
+): Promise<string | undefined> {
+  const source = (await deployment.sources().catch(unavailable))?.get(withoutTenant(row.source));
+  if (source !== undefined && hasUniqueIds(source)) return ANY_PAYLOAD;
+  return record.bodyHash !== undefined && row.bodyHash.startsWith(record.bodyHash) ? row.entryHash : undefined;
+}
 
 const skipped = (key: string, why: string): ActionResult => ({ key, ok: false, message: `skipped: ${why}` });

@@ -4,12 +4,14 @@ import { queueUnavailable } from '../queue-unavailable.ts';
 import { createClient } from '../sdk-client.ts';
 import type { S3Client } from './s3-client.ts';
 
-/** A {@link BodyStore} that also serves the history bucket. */
+/** A {@link BodyStore} that also serves the buckets of history and of parked work. */
 export interface ObjectStore extends BodyStore {
   /** @param bucket Defaults to the bodies bucket. */
   put(key: string, bytes: Uint8Array, bucket?: string): Promise<StoredBody>;
   /** Succeeds if the object does not exist. */
   delete(at: StoredBody): Promise<void>;
+  /** Every key with this prefix. */
+  list(bucket: string, prefix: string): Promise<readonly string[]>;
 }
 
 /**
@@ -44,6 +46,14 @@ export function createBodyStore(bodiesBucket: string, requestTimeoutMs = 3000): 
         await client.send(new s3.DeleteObjectCommand({ Bucket: at.bucket, Key: at.key }));
       } catch (error) {
         throw queueUnavailable('delete a body', error);
+      }
+    },
+    async list(bucket, prefix) {
+      const { s3, client } = await load();
+      try {
+        return await s3.listKeys(client, bucket, prefix);
+      } catch (error) {
+        throw queueUnavailable('list a bucket', error);
       }
     },
     async get(at) {

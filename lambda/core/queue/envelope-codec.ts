@@ -134,7 +134,7 @@ function encodeWaitState(wait: WaitState): Fields {
     },
     limitKey: { tenant: wait.limitKey },
     force: wait.force ? { force: true } : {},
-    parked: { reason: parked?.reason, lastError: parked?.lastError },
+    parked: { reason: parked?.reason, lastError: parked?.lastError, payloadName: parked?.payloadName },
   };
   return Object.assign({}, ...Object.values(stored));
 }
@@ -227,5 +227,10 @@ function parkedIn(fields: Fields): Parked | undefined {
     const error = recordOf(all[name], `no object in ${name}`);
     return { name: textIn(error, 'name'), message: textIn(error, 'message') };
   });
-  return { reason: textIn(fields, 'reason') as ParkReason, lastError };
+  const payloadName = optional(fields, 'payloadName', textIn);
+  return {
+    reason: textIn(fields, 'reason') as ParkReason,
+    lastError,
+    ...(payloadName !== undefined && { payloadName }),
+  };
 }

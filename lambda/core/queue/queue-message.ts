@@ -21,6 +21,8 @@ export interface QueueMessage {
   readonly firstReceivedAt: EpochMs | undefined;
   /** The message group ID. Set only for a FIFO queue. */
   readonly groupId: string | undefined;
+  /** The message's position in its group. Set only for a FIFO queue. */
+  readonly sequenceNumber?: string | undefined;
   /** The string message attributes, by name. */
   readonly attributes: Readonly<Record<string, string>>;
 }

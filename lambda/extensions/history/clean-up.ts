@@ -4,12 +4,15 @@ import { between, type DurationMs, days, type EpochMs, hours, milliseconds, plus
 import { UNSORTED_TIMELINE } from '../../upgrade/history.ts';
 import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
+import { QUEUE_RETENTION } from './records/history-record.ts';
 import { partitionsOf, positionAt, type Timeline, timeOf } from './records/timeline.ts';
 
 export interface CleanupDeps {
   readonly table: Pick<HistoryTable, 'query' | 'read' | 'save'>;
   readonly historyBodies: Pick<HistoryBodies, 'delete' | 'postponeCheck'>;
   readonly clock: Pick<Clock, 'now'>;
+  /** See `adopt.ts`. */
+  readonly adopt?: ((key: string) => Promise<void>) | undefined;
   /** Called when a run ends with bodies whose cleanup is overdue. */
   readonly onOverdue?: ((overdue: DurationMs) => void) | undefined;
 }
@@ -23,18 +26,19 @@ const ITEMS_AT_ONCE = 12;
 const TIME_FOR_A_PAGE = seconds(2);
 
 /**
- * Deletes separately stored bodies that are past their retention and that no record refers to, and moves records out of
- * the unsorted timeline.
+ * Deletes separately stored bodies that are past their retention and that no record refers to, moves records out of the
+ * unsorted timeline, and parks the events that no queue can still have.
  */
 export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promise<void> {
-  const { table, historyBodies, clock } = deps;
+  const { table, historyBodies, clock, adopt } = deps;
   const startedAt = clock.now();
 
   async function forEachDue(
     timeline: Timeline | typeof UNSORTED_TIMELINE,
     visit: (key: string) => Promise<void>,
+    age = 0,
   ): Promise<void> {
-    const query = { index: HISTORY.timeIndex, to: positionAt(startedAt + 1), limit: ITEMS_AT_ONCE };
+    const query = { index: HISTORY.timeIndex, to: positionAt(startedAt - age + 1), limit: ITEMS_AT_ONCE };
     const visitShard = async (partition: string): Promise<void> => {
       let from: string | undefined;
       while (between(clock.now(), endsAt) > TIME_FOR_A_PAGE) {
@@ -58,6 +62,8 @@ export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promis
       if (references.length === 0) await historyBodies.delete(bodyId);
       else await historyBodies.postponeCheck(bodyId, plus(clock.now(), days(1)));
     });
+    if (adopt !== undefined)
+      for (const timeline of ['parked', 'queued'] as const) await forEachDue(timeline, adopt, QUEUE_RETENTION);
   } finally {
     const overdue = await cleanupDelay(table, startedAt);
     // Short delays are not reported, because the index can still list the bodies that this run has just deleted.

@@ -1,13 +1,14 @@
 /**
  * The scheduled reconciliation of one source.
  *
- * Unlike the CLI, it never receives from the DLQ, which would hide messages from operators. It leaves the last hour to the next
- * run, since those events may be waiting in the queue or for a provider retry; a longer wait fires another alarm.
+ * It leaves the last hour to the next run,
+ * since those events may be waiting in the queue or for a provider retry; a longer wait fires another alarm.
  */
 
 import type { Source, Sources } from '../../authoring/define-sources.ts';
 import { isOncehookError } from '../../core/errors.ts';
 import type { DedupWindow } from '../../core/inbox/dedup-window.ts';
+import { once } from '../../core/once.ts';
 import type { Invocation } from '../../core/ports.ts';
 import { between, hours } from '../../core/time.ts';
 import { oneLine, UserError } from '../../core/user-error.ts';
@@ -24,8 +25,8 @@ export interface ReconcileSourceDeps extends ProviderTransport, Pick<ReconcileDe
   readonly sources: Sources;
   readonly apiKeys: ApiKeys;
   readonly window: DedupWindow;
-  /** The approximate number of messages in the events DLQ. */
-  readonly depthOfDlq: () => Promise<number>;
+  /** Returns a test for whether the event with a key may be parked. */
+  readonly listParked: () => Promise<(key: string) => boolean>;
   /** The base of the webhook URLs, without a trailing slash. */
   readonly webhooksUrl: string;
   readonly telemetry: Pick<ReconcileTelemetry, 'compared'>;
@@ -60,7 +61,7 @@ async function compare(deps: ReconcileSourceDeps, name: string, interruption: Ab
   const client = await openProvider(deps, { api, url, key: await deps.apiKeys.keyOf(name) });
   const endpoints = await findEndpoints(client, `${deps.webhooksUrl}/${name}`, ({ id }) => id);
 
-  const places = { window, queued: 0, reasonInDlq: guessReason(source, deps.depthOfDlq) };
+  const places = { window, queued: 0, reasonInDlq: guessReason(source, deps.listParked) };
   const reconciled = await reconcile(
     { source, api, endpoints, client, inbox, history, places, clock, interruption, onProgress: () => {} },
     periodUntil(clock.now(), last, IN_FLIGHT, api.retention),
@@ -69,15 +70,8 @@ async function compare(deps: ReconcileSourceDeps, name: string, interruption: Ab
   return reconciled;
 }
 
-/**
- * Guesses whether an event is in the DLQ, without reading its messages. An event that was parked for lack of a handler
- * has no inbox row, so it is assumed to be in the DLQ unless the DLQ is empty.
- */
-function guessReason(source: Source, depthOfDlq: () => Promise<number>): OtherPlaces['reasonInDlq'] {
-  let depth: Promise<number> | undefined;
-  return async (event) => {
-    if (!isKeptWithoutRule(source, event)) return undefined;
-    depth ??= depthOfDlq();
-    return (await depth) > 0 ? 'no-handler' : undefined;
-  };
+/** An event that was parked for lack of a handler has no inbox row. The function may list the bucket, but not read it. */
+function guessReason(source: Source, listParked: ReconcileSourceDeps['listParked']): OtherPlaces['reasonInDlq'] {
+  const list = once(listParked);
+  return async (event) => (isKeptWithoutRule(source, event) && (await list())(event.key) ? 'no-handler' : undefined);
 }

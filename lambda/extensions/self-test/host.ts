@@ -1,4 +1,5 @@
 import type { SQSRecord } from 'aws-lambda';
+import type { BodyStore } from '../../core/ports.ts';
 import type { Environment } from '../../environment.ts';
 import type { ConsumeParts, ReceiveParts, Serve, WorkParts } from '../../function-parts.ts';
 
@@ -22,4 +23,8 @@ export type QueueHost = (Applying<'work', WorkParts> | Applying<'consume', Consu
 };
 
 /** The function in which the self-test runs. */
-export type Host = ReceiveHost | QueueHost | { readonly name: 'dispatch' | 'sweep' | 'deliver' | 'reconcile' };
+export type Host =
+  | ReceiveHost
+  | QueueHost
+  | { readonly name: 'keep'; readonly objects: Pick<BodyStore, 'get'> }
+  | { readonly name: 'dispatch' | 'sweep' | 'deliver' | 'reconcile' };

@@ -145,6 +145,18 @@ function probesOf(host: Host, actionsOf: TableActions): readonly Probe[] {
       return dispatching;
     case 'sweep':
       return [...dispatching, ...onTable(config.outboxTable, ['Scan']), ...onWindowRecord(config.inboxTable)];
+    case 'keep':
+      return [
+        ...onTable(config.inboxTable, ['BatchGetItem']),
+        ...[config.eventsDlqUrl, config.outboxDlqUrl, config.deliveriesDlqUrl].flatMap((url) =>
+          onQueue(url, ['DeleteMessage', 'GetQueueAttributes']),
+        ),
+        ...[config.bodiesBucket, config.parkedBucket].map((bucket = '') => ({
+          action: 's3:GetObject',
+          resource: bucket,
+          send: () => host.objects.get({ bucket, key: `${SELF_TEST_SOURCE}/probe` }),
+        })),
+      ];
     case 'deliver':
       return [...onQueue(config.deliveriesQueueUrl, [...SEND, ...POLL]), ...onSecret(config.signingSecretId)];
     case 'reconcile':

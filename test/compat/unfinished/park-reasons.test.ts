@@ -68,7 +68,7 @@ describe.each([{}, { retryFor: hours(20) }])('a discard by the reason permanent,
       );
 
       expect(await discardedIn(m)).toEqual([]);
-      expect(m.inQueue('outboxDlq')).toHaveLength(1);
+      expect(await m.json('dlq list')).toHaveLength(1);
     },
   );
 

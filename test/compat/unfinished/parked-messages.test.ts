@@ -107,31 +107,33 @@ describe.each([
 
       const { code } = await m.run(discardBy('operator'));
 
-      expect([code, m.reasons(), await m.finish()]).toEqual([0, ['retry-period-ended'], [to]]);
+      // Copies with one payload are one item, which has the reason of the newest.
+      const left = to === WRONG ? ['operator', 'retry-period-ended'] : ['retry-period-ended'];
+      expect([code, m.reasons(), await m.finish()]).toEqual([0, left, [to]]);
     });
   });
 
   it.each([false, true])(
-    "a discard by the reason permanent deletes only the second copy of an outage's message (first hidden: %s)",
+    "a discard by the reason permanent does not lose an outage's message (first hidden: %s)",
     async (isHidden) => {
       const m = await withSecondCopy();
       expect(m.reasons()).toEqual(['retry-period-ended', 'permanent']);
-      // Another operator's scan hides a dead letter in this way.
+      // The keeper has yet to store it.
       if (isHidden) m.queues.receive(m.urls.outboxDlq, 60_000);
 
       const { code } = await m.run(discardBy('permanent'));
 
-      expect([code, await m.finish()]).toEqual([isHidden ? 2 : 0, [WRONG]]);
+      expect([code, await m.finish()]).toEqual([2, [WRONG]]);
     },
   );
 
-  it('the console lists a message under the reason of its first copy, and discards it', async () => {
+  it('the console lists a message with two copies once, and discards both', async () => {
     const m = await withSecondCopy();
 
     const { messages } = await m.call('parked-messages?queue=outbox');
     await m.call('discard', { keys: [ID], queue: 'outbox', by: 'ada', reason: 'wrong' });
 
-    expect(messages).toMatchObject([{ key: ID, parkReason: 'retry-period-ended' }]);
+    expect(messages).toMatchObject([{ key: ID }]);
     expect([m.reasons(), await m.finish()]).toEqual([[], []]);
   });
 });

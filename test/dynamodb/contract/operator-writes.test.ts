@@ -16,21 +16,28 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     return { stage, store, inbox: createOperatorInbox({ client: stage.client, table: TABLES.inbox, isLocal: true }) };
   }
 
-  it('notes the latest spare dead letter, but only on a row that has the note of a redrive', async () => {
+  it('lets one redrive force a dead letter, until its lease ends or a later one is parked', async () => {
     const { stage, store, inbox } = await make();
-    const { key } = anEvent();
-    const seen = { key, claimToken: 'token-1' };
-
-    expect([await inbox.noteRedrive(seen, 'hash'), await inbox.noteSpare(key, T0)]).toEqual([false, false]);
-    expect(await stage.items('inbox')).toEqual([]);
-
+    const mayForce = (messageId: string, sentAfter: number, nowAfter = 0) =>
+      inbox.mayForce(anEvent().key, { messageId, sentAt: plus(T0, sentAfter) }, plus(T0, nowAfter));
+    expect([await mayForce('first', 0), await stage.items('inbox')]).toEqual([true, []]);
     await store.putClaim(wanted('token-1'));
     await store.park(heldBy('token-1'), T0, error, FAILED_ONCE);
-    expect(await inbox.noteSpare(key, T0)).toBe(false);
 
-    await inbox.noteRedrive(seen, 'hash');
-    expect([await inbox.noteSpare(key, plus(T0, 1)), await inbox.noteSpare(key, T0)]).toEqual([true, false]);
-    expect((await inbox.read(key))?.row.lastRedrive).toEqual({ hash: 'hash', sparesUpTo: T0 + 1, isCurrent: true });
+    expect([await mayForce('first', 0), await mayForce('first', 0, 299_999)]).toEqual([true, false]);
+    expect([await mayForce('older', -1), await mayForce('later', 0)]).toEqual([false, true]);
+    expect(await mayForce('later', 0, 300_000)).toBe(true);
+  });
+
+  it('lets no other payload follow a redrive, until its lease ends or the row is parked again', async () => {
+    const { store, inbox } = await make();
+    const isNoted = async (hash: string, after = 0, claimToken = 'token-1') =>
+      (await inbox.noteRedrive({ key: anEvent().key, claimToken }, hash, plus(T0, after))) === undefined;
+    await store.putClaim(wanted('token-1'));
+    await store.park(heldBy('token-1'), T0, error, FAILED_ONCE);
+
+    expect([await isNoted('a'), await isNoted('a'), await isNoted('b', 299_999)]).toEqual([true, true, false]);
+    expect([await isNoted('b', 300_000, 'older'), await isNoted('a', 300_000)]).toEqual([true, true]);
   });
 
   it('marks open calls as unconfirmed only on the row as it was read', async () => {
@@ -44,19 +51,6 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     for (const stale of [claimed, { ...parked, claimToken: 'older' }])
       expect(await inbox.noteUnconfirmed(stale, error)).toBe(false);
     expect([await inbox.noteUnconfirmed(parked, error), (await read()).unconfirmed?.name]).toEqual([true, error.name]);
-  });
-
-  it('keeps a spare dead letter that another redrive noted after this one read the row', async () => {
-    const { store, inbox } = await make();
-    const seen = { key: anEvent().key, claimToken: 'token-1' };
-    await store.putClaim(wanted('token-1'));
-    await store.park(heldBy('token-1'), T0, error, FAILED_ONCE);
-    await inbox.noteRedrive({ ...seen, claimToken: 'older' }, 'first');
-    await inbox.noteSpare(seen.key, T0);
-
-    await inbox.noteRedrive(seen, 'second');
-
-    expect((await inbox.read(seen.key))?.row.lastRedrive).toEqual({ hash: 'second', sparesUpTo: T0, isCurrent: true });
   });
 
   it.each(['discarded', 'cleared'])('restores a %s row that has no lastError when its hold ends', async (status) => {

@@ -142,7 +142,7 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
       await shop.repeat(`events park --messages --tag cus_d1 ${DECIDED}`);
       await shop.expectStatus('parked', 'outbox:#shop#d1#1');
       await shop.endOutage('mailed');
-      await shop.cli('dlq redrive --queue outbox --tag cus_d1 --yes');
+      await shop.cli('dlq redrive --queue outbox --tag cus_d1 --because operator --yes');
 
       await shop.expectCommits('mailed', { d1: 1 });
     });

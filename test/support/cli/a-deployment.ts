@@ -18,6 +18,7 @@ import { aQueue } from './a-queue.ts';
 import { aSecretStore } from './a-secret-store.ts';
 import { aWorkerMapping } from './a-worker-mapping.ts';
 import { anOperator } from './an-operator.ts';
+import { mirrorDlqs } from './mirrored-dlqs.ts';
 
 /**
  * An in-memory deployment and a simulated operator who runs CLI commands against it. Events go through the real
@@ -36,7 +37,7 @@ export async function anOperatorOfADeployment({
   const stage = await createMemoryStage();
   const protocol = createProtocol(stage, { clock });
   const client = describing(stage);
-  const { bodies, stored: storedBodies } = createMemoryBodies();
+  const { objects, stored: storedBodies } = createMemoryBodies();
   const secrets = aSecretStore(
     JSON.stringify({
       stripe: ['whsec_0123456789abcdef'],
@@ -77,7 +78,7 @@ export async function anOperatorOfADeployment({
     queue: async (name) => queues[name],
     history: async () => undefined,
     historyQueue: async () => undefined,
-    bodies: async () => bodies,
+    parked: mirrorDlqs(objects, clock),
     metrics: async () => ({
       async read(queries, source, period) {
         asked.push({ source, period });

@@ -1,6 +1,5 @@
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { createOperatorOutbox } from '../../../cli/aws/operator-outbox.ts';
-import { createOperatorQueue } from '../../../cli/aws/operator-queue.ts';
 import { createApp } from '../../../cli/console/server/app.ts';
 import { toMessageBody } from '../../../lambda/adapters/sqs/message-body.ts';
 import { MAX_RECEIVES } from '../../../lambda/contract.ts';
@@ -8,6 +7,7 @@ import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import { hours, plus, toIso } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
 import { type Consumer, type Handler, onceConsumer } from '../../../lambda/oncehook.ts';
+import { queueIn } from '../cli/a-queue.ts';
 import { CONFIG, TABLES } from '../config.ts';
 import { mustAwaitRequests } from '../pending-requests.ts';
 import { aLedger } from './a-bad-release.ts';
@@ -44,13 +44,8 @@ export async function aMailer({ isFifo = false, hasSteps = false, name = '', ...
   const suffix = isFifo ? '.fifo' : '';
   const urls = { outbox: `${CONFIG.outboxQueueUrl}${suffix}`, outboxDlq: `${CONFIG.outboxDlqUrl}${suffix}` };
   const otherQueue = deployment.queue;
-  deployment.queue = async (name) =>
-    name === 'outbox' || name === 'outboxDlq'
-      ? {
-          ...createOperatorQueue({ client: queues.client, url: urls[name], isLocal: false }),
-          depth: async () => queues.messages(urls[name]).length,
-        }
-      : otherQueue(name);
+  const own = { outbox: queueIn(queues, urls.outbox), outboxDlq: queueIn(queues, urls.outboxDlq) };
+  deployment.queue = async (name) => (name === 'outbox' || name === 'outboxDlq' ? own[name] : otherQueue(name));
   deployment.outbox = async () => createOperatorOutbox({ client: stage.client, table: TABLES.outbox, isLocal: false });
 
   const api = {

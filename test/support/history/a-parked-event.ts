@@ -16,6 +16,10 @@ export async function aParkedEvent({ isOff = false, type = 'paid' } = {}) {
   return {
     ...stack,
     resend: () => stack.deliver('e1', type, {}, 'app'),
-    putSpare: () => void stack.queues.put(DEAD_LETTERS, deadLetter),
+    /** Adds a second dead letter, with the same body unless another is given. */
+    putSpare(body?: string): void {
+      const other = body === undefined ? {} : { body: Buffer.from(body).toString('base64'), payloadName: undefined };
+      stack.queues.put(DEAD_LETTERS, JSON.stringify({ ...JSON.parse(deadLetter), ...other }));
+    },
   };
 }

@@ -1,4 +1,7 @@
 /** The forms in which a receiver sees a message of the in-memory SQS. */
+import type { Message as SdkMessage } from '@aws-sdk/client-sqs';
+import type { QueueMessage } from '../../../lambda/core/queue/queue-message.ts';
+import { epochMs } from '../../../lambda/core/time.ts';
 import type { Message } from './queues.ts';
 
 /** The receipt handle of a message's latest receive. */
@@ -33,5 +36,19 @@ export const toRecord = (url: string) => (message: Message) => ({
   attributes: systemAttributesOf(message),
   messageAttributes: Object.fromEntries(
     Object.entries(message.attributes).map(([name, stringValue]) => [name, { dataType: 'String', stringValue }]),
+  ),
+});
+
+/** Converts an entry of the `ReceiveMessage` response to the form in which a function reads it. */
+export const fromSdkMessage = ({ Attributes: system = {}, ...message }: SdkMessage, url: string): QueueMessage => ({
+  messageId: message.MessageId ?? '',
+  receipt: message.ReceiptHandle ?? '',
+  body: message.Body ?? '',
+  receives: Number(system.ApproximateReceiveCount),
+  sentAt: epochMs(Number(system.SentTimestamp)),
+  firstReceivedAt: undefined,
+  groupId: url.endsWith('.fifo') ? system.MessageGroupId : undefined,
+  attributes: Object.fromEntries(
+    Object.entries(message.MessageAttributes ?? {}).map(([name, { StringValue = '' }]) => [name, StringValue]),
   ),
 });

@@ -19,9 +19,11 @@ export const resourcesOf = (template: Template): Readonly<Record<string, Resourc
 export const resourcesOfType = (template: Template, type: string): Readonly<Record<string, Resource>> =>
   Object.fromEntries(Object.entries(resourcesOf(template)).filter(([, resource]) => resource.Type === type));
 
-/** Returns the only resource of a type, and throws unless there is exactly one. */
-export function onlyResource(template: Template, type: string): Resource {
-  const found = Object.values(resourcesOfType(template, type));
+/** Returns the only resource of a type in a construct, and throws unless there is exactly one. */
+export function onlyResource(template: Template, type: string, construct = ''): Resource {
+  const found = Object.entries(resourcesOfType(template, type)).flatMap(([id, each]) =>
+    id.startsWith(construct) ? each : [],
+  );
   if (found.length !== 1 || found[0] === undefined) throw new Error(`${found.length} resources are of type ${type}`);
   return found[0];
 }

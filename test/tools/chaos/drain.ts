@@ -6,11 +6,11 @@ import type { Clients } from './clients.ts';
 
 /** The work that is still pending. */
 export interface Backlog {
-  /** Messages in the events queue, including in-flight and delayed messages. */
+  /** Messages in the events queue and its DLQ, including in-flight and delayed messages. */
   readonly events: number;
   /** Rows in the outbox table. */
   readonly owed: number;
-  /** Messages in the outbox queue, including in-flight messages. */
+  /** Messages in the outbox queue and its DLQ, including in-flight messages. */
   readonly outbox: number;
   /** Messages in the history queue. */
   readonly history: number;
@@ -54,10 +54,10 @@ async function readBacklog({ queues, tables }: LocalAws, { dynamodb, sqs }: Clie
     );
     return COUNTS.reduce((sum, name) => sum + Number(attributes[name] ?? 0), 0);
   };
-  const events = await count(queues['events']);
+  const events = (await count(queues['events'])) + (await count(queues['eventsDlq']));
   const { Count: owed = 0 } = await dynamodb.send(
     new ScanCommand({ TableName: tables['outbox'], ConsistentRead: true, Select: 'COUNT' }),
   );
   const history = queues['history'] === undefined ? 0 : await count(queues['history']);
-  return { events, owed, history, outbox: await count(queues['outbox']) };
+  return { events, owed, history, outbox: (await count(queues['outbox'])) + (await count(queues['outboxDlq'])) };
 }

@@ -18,7 +18,7 @@ import { startSweeping } from './outage.ts';
 import { type PlannedEvent, planRun, type Size } from './plan.ts';
 import { noteSentMessages } from './sent-messages.ts';
 import { startDemoAws } from './start.ts';
-import { readTotals, type Totals } from './totals.ts';
+import { readTotals } from './totals.ts';
 
 /** One round of deliveries and disruptions. */
 export interface Round {
@@ -113,8 +113,6 @@ function createSoak(aws: LocalAws, clients: Clients, outside: ExternalApi, signa
   aws.gateway.faults.use(sent.source);
   const events: PlannedEvent[] = [];
   const tallies: Tally[] = [];
-  /** Accumulated across rounds, because each DLQ message can be read only once. */
-  const parked = new Map<string, number>();
 
   return {
     async runRound(seed) {
@@ -149,8 +147,7 @@ function createSoak(aws: LocalAws, clients: Clients, outside: ExternalApi, signa
     async drainAndAudit() {
       const isDrained = await drain(aws, clients, { limitMs: DRAIN_MS, signal });
       const totals = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
-      for (const [key, count] of totals.parked) parked.set(key, count + (parked.get(key) ?? 0));
-      const found = audit(events, { ...totals, parked } satisfies Totals);
+      const found = audit(events, totals);
       const givenUp = tallies.reduce((sum, tally) => sum + tally.givenUp, 0);
       return {
         audit: found,

@@ -1,9 +1,7 @@
-import { type Message, ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { paginateScan } from '@aws-sdk/lib-dynamodb';
 import { WINDOWS_KEY } from '../../../lambda/contract.ts';
-import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
-import { decodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import type { LocalAws } from '../../../packages/local/emulator/local-aws.ts';
+import { parkedIn } from '../../support/parked-in-emulator.ts';
 import type { Clients } from './clients.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
@@ -29,13 +27,10 @@ export interface Totals {
   readonly callsWhenRecorded?: ReadonlyMap<string, number>;
 }
 
-/** A visibility timeout that is longer than any run. */
-const HIDDEN_SECONDS = 3600;
-
-/** Reads all tables and DLQs. The messages stay hidden afterwards, so a second call does not see them. */
+/** Reads all tables, and what is parked. The DLQs must have drained. */
 export async function readTotals(
-  { tables, queues }: Pick<LocalAws, 'tables' | 'queues'>,
-  { dynamodb, sqs }: Clients,
+  aws: LocalAws,
+  { dynamodb }: Clients,
   seen: Pick<Totals, 'sent' | 'outsideCalls' | 'callsWhenRecorded'>,
 ): Promise<Totals> {
   const rowsOf = async (TableName: string | undefined): Promise<readonly Row[]> => {
@@ -44,30 +39,11 @@ export async function readTotals(
       rows.push(...(page.Items ?? []));
     return rows;
   };
-  const messagesOf = async (QueueUrl: string | undefined): Promise<readonly Message[]> => {
-    const messages: Message[] = [];
-    for (;;) {
-      const { Messages: more = [] } = await sqs.send(
-        new ReceiveMessageCommand({
-          QueueUrl,
-          MaxNumberOfMessages: 10,
-          VisibilityTimeout: HIDDEN_SECONDS,
-          MessageAttributeNames: ['All'],
-        }),
-      );
-      if (more.length === 0) return messages;
-      messages.push(...more);
-    }
-  };
+  const { tables } = aws;
+  const { deadLetters } = parkedIn(aws);
   const parked = new Map<string, number>();
-  for (const { Body: body = '' } of await messagesOf(queues['eventsDlq'])) {
-    const { source, eventId } = decodeEnvelope(body);
-    const key = inboxKey(source, eventId);
-    parked.set(key, (parked.get(key) ?? 0) + 1);
-  }
-  const unconsumed = (await messagesOf(queues['outboxDlq'])).map(
-    ({ MessageAttributes: attributes = {} }) => attributes['id']?.StringValue ?? '',
-  );
+  for (const { identity } of await deadLetters('events')) parked.set(identity, (parked.get(identity) ?? 0) + 1);
+  const unconsumed = (await deadLetters('outbox')).map(({ identity }) => identity);
   return {
     accounts: await rowsOf(tables['accounts']),
     outbox: await rowsOf(tables['outbox']),

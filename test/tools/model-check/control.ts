@@ -70,7 +70,8 @@ export function waitingEvent(type: string) {
           isLocal: false,
         });
       const inbox = inboxOf(context);
-      const services = { inbox, history, clock: context.clock, deployment: { queue } } as unknown as HistoryServices;
+      const deployment = { queue, sources: async () => new Map() };
+      const services = { inbox, history, clock: context.clock, deployment } as unknown as HistoryServices;
       await create(services, context)({ record, inbox: await inbox.read(KEY) });
     });
 

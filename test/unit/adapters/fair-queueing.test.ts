@@ -1,11 +1,9 @@
 import type { SendMessageBatchCommand } from '@aws-sdk/client-sqs';
 import { expect, it } from 'vitest';
-import { createOperatorQueue } from '../../../cli/aws/operator-queue.ts';
-import { readDeadLetter } from '../../../cli/dlq/read-dead-letter.ts';
 import { toOutgoing } from '../../../cli/dlq/send-dead-letter.ts';
 import { createOutboxQueue } from '../../../lambda/adapters/sqs/outbox-queue.ts';
-import { seconds } from '../../../lambda/core/time.ts';
 import { createDeliveriesQueue } from '../../../lambda/extensions/outbound-webhooks/adapters/deliveries-queue.ts';
+import { readDeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { aMessage } from '../extensions/outbound-webhooks/a-deliverer.ts';
 
@@ -49,15 +47,4 @@ it.each([
   const letter = readDeadLetter(queue, aMessage(attributes));
 
   expect(letter.kind !== 'unreadable' && toOutgoing(letter, false)).toMatchObject({ group: tenant, fifo: undefined });
-});
-
-it.each([
-  ['dlq', undefined],
-  ['dlq.fifo', 'billing'],
-])("returns a message's group ID only for a FIFO queue (queue: %s, group ID: %s)", async (url, groupId) => {
-  const client = { send: async () => ({ Messages: [{ Attributes: { MessageGroupId: 'billing' } }] }) };
-
-  const received = await createOperatorQueue({ client: client as never, url, isLocal: true }).receive(seconds(1));
-
-  expect(received).toMatchObject([{ groupId }]);
 });

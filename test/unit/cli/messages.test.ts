@@ -127,7 +127,12 @@ describe('with a parked message', () => {
       outbox: 1,
       deliveries: 2,
     });
-    expect(await run('dlq list')).toEqual({ code: 0, printed: '', notes: expect.stringMatching(counts) });
+    expect(await run('dlq list --queue events')).toEqual({
+      code: 0,
+      printed: '',
+      notes: expect.stringMatching(counts),
+    });
+    expect((await run('dlq list')).notes).toContain('Listed 3 messages.');
   });
 
   it("dlq finds it by its event's ID, and shows the consumer's error", async () => {
@@ -136,7 +141,7 @@ describe('with a parked message', () => {
 
     expect((await run('dlq list --queue outbox')).printed).toContain('Permanent: the mailbox is full');
     expect((await run('dlq show evt_1 --queue outbox')).printed).toContain('the mailbox is full');
-    expect((await run('dlq show evt_1')).notes).toContain(`dlq show ${ID} --queue outbox`);
+    expect((await run('dlq show evt_1 --queue events')).notes).toContain(`dlq show ${ID} --queue outbox`);
     expect((await run('dlq show evt_ --queue outbox')).code).toBe(1);
     expect((await run('dlq redrive --id bazaar#evt_1 --queue outbox')).printed).toBe(`${ID}  redriven`);
   });

@@ -26,7 +26,7 @@ const EXCEPTIONS = {
     'cli/aws/require-protocol.ts',
     'lambda/extensions/forward/explain-failure.ts',
   ],
-  'explains to an operator why an event was skipped': ['cli/dlq/explain-discard.ts', 'cli/sequence/reset.ts'],
+  'explains to an operator why an event was skipped': ['cli/sequence/reset.ts'],
   "handles an event's earlier IDs, which are part of today's formats": [
     'cli/events/erase/discard-unfinished.ts',
     'cli/records/find-repairs.ts',

@@ -25,7 +25,7 @@ interface Props {
 
 const TITLES = { outbox: 'Messages', deliveries: 'Outbound webhooks' };
 
-/** Lists a dead-letter queue once. It is not refreshed, because reading hides its messages from other operators. */
+/** Lists a dead-letter queue once. It is not refreshed, because AWS bills for reading each message. */
 export function ParkedMessageList({ session, queue, depth, onChoose }: Props): VNode {
   const parked = useResource<ParkedMessages>(withQuery('api/parked-messages', { queue }));
   // Outbound webhooks have no recorded error, so they are grouped by target.

@@ -57,9 +57,8 @@ export function Parked({ session }: ViewProps): VNode {
               <p class="notice warning">
                 {isTruncated
                   ? 'More events may be parked.'
-                  : `The dead-letter queue holds ${plural(deadLetters, 'message')}, including duplicates or messages not listed here. A redrive sends only one copy of each event.`}{' '}
-                Run <code>{session.commands.events}</code> to see all of them, and how to delete the copies of processed
-                events.
+                  : `${plural(deadLetters, 'payload')} of events are parked, including some that are not listed here.`}{' '}
+                Run <code>{session.commands.events}</code> to see all of them.
               </p>
             )}
             {events.length === 0 && !isTruncated && isCounted && deadLetters + messageQueues.length === 0 && (

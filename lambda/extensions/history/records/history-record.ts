@@ -105,6 +105,18 @@ export const TOMBSTONE_DAYS = 30;
 export const isRetained = ({ state, erased }: HistoryRecord): boolean =>
   erased === undefined && (state === 'queued' || state === 'parked');
 
+/** How long SQS keeps a message. */
+export const QUEUE_RETENTION = days(14);
+
+/**
+ * Whether the event is parked, or has been queued for so long that no queue can still have it. History is not updated
+ * when SQS itself dead-letters or deletes a message.
+ */
+export function isDeadLettered(record: HistoryRecord, now: EpochMs): boolean {
+  const queuedAt = Math.max(record.changedAt ?? record.receivedAt, record.redrivenAt ?? 0);
+  return isRetained(record) && (record.state === 'parked' || now - queuedAt >= QUEUE_RETENTION);
+}
+
 /**
  * Whether the delivery was received before an operator discarded the event. A later delivery is a new request to apply
  * it.

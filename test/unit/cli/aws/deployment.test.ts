@@ -4,9 +4,9 @@ import { discover } from '../../../../cli/aws/discover.ts';
 import { explainError } from '../../../../cli/aws/explain-error.ts';
 import { createInspection } from '../../../../cli/aws/inspection.ts';
 import { createCloudWatchMetrics } from '../../../../cli/aws/metrics.ts';
+import { createOperatorObjects } from '../../../../cli/aws/operator-objects.ts';
 import { PARTS, resourcesOfLocal, resourcesOfStack } from '../../../../cli/aws/resources.ts';
 import { describeScan } from '../../../../cli/aws/scan-cost.ts';
-import { createStoredBodies } from '../../../../cli/aws/stored-bodies.ts';
 import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import { encodeSource } from '../../../../lambda/authoring/source-snapshot.ts';
 import { METRICS } from '../../../../lambda/contract.ts';
@@ -391,7 +391,15 @@ describe('inspecting a deployment', () => {
 describe('reading a body from S3', () => {
   it('returns undefined for a missing object, and throws if access is denied', async () => {
     const failing = (name: string) =>
-      createStoredBodies({ send: async () => Promise.reject(sdkError(name)) } as never, false);
+      createOperatorObjects(
+        {
+          region: 'eu-central-1',
+          credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
+          requestHandler: { handle: () => Promise.reject(sdkError(name)) } as never,
+        },
+        '',
+        false,
+      );
 
     expect(await failing('NoSuchKey').get({ bucket: 'b', key: 'k' })).toBeUndefined();
     await expect(failing('AccessDenied').get({ bucket: 'b', key: 'k' })).rejects.toThrow(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
-import { epochMs, hours } from '../../../../lambda/core/time.ts';
+import { hours } from '../../../../lambda/core/time.ts';
 import { createTestSystem } from '../../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../../support/receiver.ts';
 
@@ -95,33 +95,16 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
     expect([await h.json('dlq redrive --all'), h.queued()]).toMatchObject([[{ kind: 'expired' }], []]);
   });
 
-  it.each([0, -60_000])(
-    'is redriven with --process-expired without forcing the entries that this redrive parks (clock skew: %i ms)',
-    async (skew) => {
-      const h = await parkedFor(60);
-      await h.run('dlq redrive --all --process-expired --yes');
-      await h.work();
-      for (const { id } of h.queues.messages(EVENTS)) h.queues.delete(EVENTS, id);
-      const { queue } = h.deployment;
-      h.deployment.queue = async (name) => {
-        const opened = await queue(name);
-        const receive: typeof opened.receive = async (...args) => {
-          h.clock.advance(1000);
-          await h.workAll();
-          return (await opened.receive(...args)).map((each) => ({
-            ...each,
-            sentAt: epochMs((each.sentAt ?? 0) + skew),
-          }));
-        };
-        return { ...opened, receive };
-      };
+  it('is redriven with --process-expired without forcing the entries that this redrive parks', async () => {
+    const h = await parkedFor(60);
+    const queue = await h.deployment.queue('events');
+    const { send } = queue;
+    queue.send = (message) => send(message).then(() => h.workAll());
 
-      const results = await h.json('dlq redrive --all --process-expired --yes');
-      await h.workAll();
+    const results = await h.json('dlq redrive --all --process-expired --yes');
 
-      expect([await h.effects(), results.filter(({ kind }) => kind === 'recent').length]).toEqual([1, 2]);
-    },
-  );
+    expect([results.length, await h.effects(), (await h.json('dlq list --because expired')).length]).toEqual([1, 1, 2]);
+  });
 
   it.each(['--all', '--id'])(
     'parks each entry for a separate decision after a redrive with %s and --process-expired',

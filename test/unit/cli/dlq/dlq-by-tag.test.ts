@@ -45,7 +45,7 @@ describe('dlq --tag', () => {
   it('does not say that nothing matches if it has left out messages that do', async () => {
     const { run, deliver } = await parkedReceipts();
     await deliver('e1', 'paid', { customer: 'cus_c' });
-    const list = async (tag: string) => (await run(`dlq list --source ledger --tag ${tag}`)).notes;
+    const list = async (tag: string) => (await run(`dlq list --queue events --source ledger --tag ${tag}`)).notes;
 
     expect((await list('cus_a')).match(/Left out|Nothing matches/g)).toEqual(['Left out']);
     expect((await list('cus_c')).match(/Left out|Nothing matches/g)).toEqual(['Nothing matches']);
@@ -78,6 +78,6 @@ it('points to the other queues for an ID, unless its event is waiting for a retr
   const { run, deliver } = await parkedReceipts();
   await deliver('waiting', 'failing');
 
-  expect((await run('dlq show unknown')).notes).toContain('--queue outbox');
-  expect((await run('dlq show waiting')).notes).not.toContain('--queue outbox');
+  expect((await run('dlq show unknown --queue events')).notes).toContain('--queue outbox');
+  expect((await run('dlq show waiting --queue events')).notes).not.toContain('--queue outbox');
 });

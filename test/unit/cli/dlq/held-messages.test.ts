@@ -1,13 +1,13 @@
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import type { Deployment } from '../../../../cli/aws/deployment.ts';
-import { createOperatorQueue } from '../../../../cli/aws/operator-queue.ts';
 import { createApp } from '../../../../cli/console/server/app.ts';
 import { consumerKey } from '../../../../lambda/core/inbox/inbox-key.ts';
 import { stateOf } from '../../../../lambda/core/inbox/row-state.ts';
 import { days, seconds, toIso } from '../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
+import { queueIn } from '../../../support/cli/a-queue.ts';
 import { CONFIG, TABLES } from '../../../support/config.ts';
 import { aConsumer } from '../../../support/flows/a-consumer.ts';
 import { createManualClock } from '../../../support/manual-clock.ts';
@@ -35,9 +35,7 @@ async function aReceipt() {
     inbox: async () => inbox,
     async queue(name) {
       if (name !== 'outbox' && name !== 'outboxDlq') return base.queues[name];
-      const url = name === 'outbox' ? OUTBOX : DLQ;
-      const depth = async () => queues.messages(url).length;
-      return { ...createOperatorQueue({ client: queues.client, url, isLocal: false }), depth };
+      return queueIn(queues, name === 'outbox' ? OUTBOX : DLQ);
     },
   };
   const connect = async () => ({ deployment, monitoring: undefined as never });
@@ -244,7 +242,7 @@ describe('the discard of a parked message', () => {
 
     await dlq(DISCARD);
     put(DLQ);
-    const redrive = await dlq('redrive --all --json');
+    const redrive = await dlq(`redrive --id ${ID} --json`);
     await round();
 
     expect([mail.sent, await state()]).toEqual([0, 'discarded']);

@@ -1,6 +1,4 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { READ_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/scan-messages.ts';
-import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { BODY, dlqOf, parked } from './a-dlq.ts';
 
@@ -50,18 +48,17 @@ describe('dlq list', () => {
     expect(printed[1]).toContain(`permanent     bazaar body_ab_all (delivery)  Permanent: ${message}`);
   });
 
-  it('notes that some messages are hidden when it sees fewer than the queue holds', async () => {
+  it('waits for the keeper, and exits with 2 if a dead letter is still not stored', async () => {
     dlq().put(parked('evt_1'));
+    dlq().hideNext(2000);
     dlq().put(parked('evt_2'));
-    await dlq().receive(READ_VISIBILITY_TIMEOUT);
-    dlq().put(parked('evt_3'));
+    const waited = await run('list');
+    dlq().hideNext();
 
-    const { noted } = await run('list');
+    const { code, noted } = await run('list');
 
-    expect(noted.slice(1)).toEqual([
-      'Listed 1 of about 3.',
-      expect.stringContaining('2 messages in the DLQ were not read'),
-    ]);
+    expect([waited.code, waited.noted.at(-1)]).toEqual([0, 'Listed 2 messages.']);
+    expect([code, noted.at(-1)]).toEqual([2, expect.stringContaining('Not read: about 1 dead letter')]);
   });
 
   it.each([
@@ -76,39 +73,27 @@ describe('dlq list', () => {
     expect(noted.at(-1)).toBe(note);
   });
 
-  it('gives no depth after a complete scan, although SQS at first counted a deleted message', async () => {
-    dlq().put(parked('evt_1'));
-    const { depth } = dlq();
-    const stale = [2];
-    dlq().depth = async () => stale.pop() ?? depth();
-
-    const { code, noted } = await run('list');
-
-    expect([code, noted.at(-1), stale]).toEqual([0, 'Listed 1 message.', []]);
-  });
-
-  it('reports an interruption instead of hidden messages, and releases every message', async () => {
-    for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
+  it('reports an interruption', async () => {
+    for (let n = 0; n < 42; n += 1) dlq().put(parked(`evt_${n}`));
     const operator = scene.operate();
-    dlq().before = () => operator.interruption.abort();
+    Object.assign(operator.context.terminal, { print: () => operator.interruption.abort() });
 
     const code = await operator.run('dlq', 'list');
 
     expect([code, operator.noted.slice(1)]).toEqual([
       2,
-      ['Listed 10 of about 12. Interrupted: the remaining messages were not read.'],
+      ['Listed 40 of about 42. Interrupted: the remaining messages were not read.'],
     ]);
-    expect(dlq().visible()).toHaveLength(12);
   });
 
   it('succeeds on reaching --max, even if it is interrupted at that point', async () => {
-    for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
+    for (let n = 0; n < 42; n += 1) dlq().put(parked(`evt_${n}`));
     const operator = scene.operate();
-    dlq().before = () => operator.interruption.abort();
+    Object.assign(operator.context.terminal, { print: () => operator.interruption.abort() });
 
     const code = await operator.run('dlq', 'list', '--max', '3');
 
-    expect([code, operator.noted.at(-1)]).toEqual([0, 'Listed 3 of about 12.']);
+    expect([code, operator.noted.at(-1)]).toEqual([0, 'Listed 3 of about 42.']);
   });
 
   it('names the outbox queue when its DLQ is empty, because an event may be parked in another', async () => {
@@ -117,7 +102,7 @@ describe('dlq list', () => {
     const { noted } = await run('list', '--queue', 'outbox');
 
     expect(noted.slice(-2)).toEqual([
-      'No messages are visible in the DLQ of the outbox queue.',
+      'No messages are in the DLQ of the outbox queue.',
       'Parked now: about 1 event. See: npx oncehook dlq list --stack Oncehook-test',
     ]);
   });
@@ -128,20 +113,6 @@ describe('dlq list', () => {
     const { printed } = await run('list', '--max', '3', '--json');
 
     expect(printed).toHaveLength(3);
-    expect(dlq().visible()).toHaveLength(12);
-  });
-
-  it('releases every message when a receive fails partway', async () => {
-    for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
-    let receives = 0;
-    dlq().before = () => {
-      receives += 1;
-      if (receives === 2) throw new UserError('access denied');
-    };
-
-    const { code, noted } = await run('list');
-
-    expect([code, noted.at(-1)]).toEqual([1, 'oncehook: access denied']);
     expect(dlq().visible()).toHaveLength(12);
   });
 
@@ -219,7 +190,7 @@ describe('dlq show', () => {
 
     expect(refusals.map(({ code }) => code)).toEqual([1, 1, 1]);
     expect(refusals.map(({ noted }) => noted.at(-1))).toEqual([
-      expect.stringContaining('The body is no longer in bucket bodies'),
+      expect.stringContaining('The body is gone'),
       expect.stringContaining('Message not found in the DLQ: evt_2'),
       expect.stringContaining('Add --body'),
     ]);

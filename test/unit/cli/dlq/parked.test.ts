@@ -10,7 +10,7 @@ describe('an event parked for 60 days', () => {
     ['shop', 1_000_000],
     ['batch', 30_000],
   ])(
-    'is redriven from history and applied once, and its record then expires (source: %s, body: %i bytes)',
+    'is redriven and applied once, and its record then expires (source: %s, body: %i bytes)',
     async (source, bytes) => {
       const h = await createTestSystem();
       const event = { id: 'e1', type: 'broken', text: noise(bytes) };
@@ -18,7 +18,6 @@ describe('an event parked for 60 days', () => {
       await h.sendSigned(source, { body });
       await h.workAll();
       await h.passDays(60);
-      expect(h.parked()).toEqual([]);
       expect(await h.json('dlq list')).toMatchObject([{ eventId: 'e1', reason: 'permanent' }]);
       expect((await h.run('dlq show e1 --body')).body === body).toBe(true);
 
@@ -80,19 +79,6 @@ describe('a discarded event', () => {
     await h.deliver('e1', 'broken');
     expect(await h.json('events list')).toMatchObject([{ status: 'parked' }]);
   });
-});
-
-it('a redrive does not send a parked event that has since been applied, and gives its history record an expiry', async () => {
-  const h = await createTestSystem();
-  await h.deliver('e1', 'broken');
-  await h.passDays(15);
-  h.deploy('broken');
-  h.setOutage(true);
-  await h.deliver('e1', 'broken');
-  h.setOutage(false);
-
-  expect(await h.json('dlq redrive --all')).toEqual([]);
-  expect(await h.json('events show shop e1')).toMatchObject([{ expiresAt: expect.any(String) }]);
 });
 
 it.each([false, true])('parked events can be redriven and discarded by their keys (history off: %s)', async (isOff) => {

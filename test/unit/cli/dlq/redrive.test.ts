@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { sha256Hex } from '../../../../lambda/core/inbox/inbox-key.ts';
 import { decodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { days, epochMs, plus } from '../../../../lambda/core/time.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
@@ -113,7 +114,8 @@ describe('dlq redrive', () => {
     expect(
       scene.queues.events.sent
         .map(({ body }) => decodeEnvelope(body))
-        .map(({ eventId, wait }) => [eventId, wait.force]),
+        .map(({ eventId, wait }) => [eventId, wait.force])
+        .sort(),
     ).toEqual([
       ['evt_1', true],
       ['evt_2', false],
@@ -124,10 +126,10 @@ describe('dlq redrive', () => {
     dlq().put(parked('evt_1'));
     scene.queues.events.before = () => void dlq().put(parked('evt_1'));
 
-    const { code, noted, printed } = await run('redrive', '--all');
+    const { code, noted } = await run('redrive', '--all');
 
-    expect([code, noted.at(-1)]).toEqual([2, '1 redriven, 1 skipped as already seen in this run']);
-    expect(printed.at(-1)).toContain('it was parked again, or this is a second copy');
+    expect([code, noted.at(-1)]).toEqual([0, '1 redriven']);
+    expect(all()).toEqual(['message-2']);
     expect(scene.queues.events.sent).toHaveLength(1);
   });
 
@@ -176,8 +178,8 @@ describe('dlq redrive', () => {
 
   it('reports that a message is in both queues if deleting it from the DLQ fails', async () => {
     dlq().put(parked('evt_1'));
-    dlq().remove = async () => {
-      throw new UserError('access denied: these credentials may not call sqs:DeleteMessage on queue dlq');
+    dlq().remove = () => {
+      throw new UserError('access denied: these credentials may not call s3:DeleteObject');
     };
 
     const { code, noted } = await run('redrive', '--all');
@@ -188,9 +190,9 @@ describe('dlq redrive', () => {
 
   it('does not reapply an event that was applied in the meantime', async () => {
     dlq().put(parked('evt_1'));
-    await scene.protocol.process(anEvent({ eventId: 'evt_1' }), credit());
+    await scene.protocol.process(anEvent({ eventId: 'evt_1', bodyHash: sha256Hex(BODY) }), credit());
 
-    await run('redrive', '--all');
+    await run('redrive', '--id', 'evt_1');
     const [sent] = scene.queues.events.sent;
     const { source, eventId } = decodeEnvelope(sent?.body ?? '');
 

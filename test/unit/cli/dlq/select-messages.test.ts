@@ -63,7 +63,7 @@ describe('an event ID that exists in two sources', () => {
 
     const { code, noted } = await run('discard', '--id', 'evt_1', '--reason', 'test data', '--yes');
 
-    expect([code, noted.includes('3 discarded'), all()]).toEqual([0, true, []]);
+    expect([code, noted.includes('1 discarded'), all()]).toEqual([0, true, []]);
   });
 });
 
@@ -172,7 +172,7 @@ describe('interrupting a search by ID', () => {
     dlq().put(parked('evt_1'));
     for (let n = 0; n < 20; n += 1) dlq().put(parked(`other_${n}`));
     const operator = scene.operate();
-    dlq().before = () => operator.interruption.abort();
+    operator.interruption.abort();
     return { code: await operator.run('dlq', ...args), notes: operator.noted.slice(1) };
   };
 

@@ -69,7 +69,7 @@ describe('parked events of two tenants and of a source without tenants, all with
 
   it("are shown by --tenant, and keep the tenant in the suggestion for an ID that isn't there", async () => {
     expect((await run('show 1001 --tenant acme2')).printed[0]).toBe('bazaar/acme2 1001');
-    expect((await run('show 1002 --tenant acme')).noted.join()).toContain('dlq list --queue events --tenant acme');
+    expect((await run('show 1002 --tenant acme')).noted.join()).toContain('dlq list --tenant acme');
   });
 });
 

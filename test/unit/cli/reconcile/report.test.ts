@@ -1,7 +1,6 @@
 import type { BatchGetItemCommand } from '@aws-sdk/client-dynamodb';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createOperatorInbox } from '../../../../cli/aws/operator-inbox.ts';
-import { READ_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/scan-messages.ts';
 import { days, hours, plus } from '../../../../lambda/core/time.ts';
 import { defineSources, stripe } from '../../../../lambda/oncehook.ts';
 import { anEvent } from '../../../support/events.ts';
@@ -120,14 +119,14 @@ describe('reconcile, when interrupted while reading the DLQ,', () => {
   });
 });
 
-it('reconcile fails instead of reporting a parked event as missing while another operator holds it', async () => {
+it('reconcile fails instead of reporting a parked event as missing before the keeper has stored it', async () => {
   scene.remember({});
   scene.queues.eventsDlq.put(expired('evt_1', 'stripe'));
-  await scene.queues.eventsDlq.receive(READ_VISIBILITY_TIMEOUT);
+  scene.queues.eventsDlq.hideNext();
 
   const { code, printed, noted } = await scene.reconcile();
 
-  expect([code, printed, noted.at(-1)]).toEqual([1, [], expect.stringContaining('1 message in the DLQ was not read')]);
+  expect([code, printed, noted.at(-1)]).toEqual([1, [], expect.stringContaining('Not read: about 1 dead letter')]);
 });
 
 describe('reconcile with one event in each state', () => {

@@ -4,10 +4,8 @@ import { parse } from 'valibot';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { REDRIVE } from '../../../../cli/console/server/input.ts';
 import { redriveEvents } from '../../../../cli/console/server/resolve-parked.ts';
-import type { DeadLetter } from '../../../../cli/dlq/read-dead-letter.ts';
-import { wasParkedBefore } from '../../../../cli/dlq/recently-parked.ts';
 import { buildTakeOver } from '../../../../lambda/adapters/dynamodb/build-inbox-writes.ts';
-import { epochMs, hours, seconds } from '../../../../lambda/core/time.ts';
+import { hours, seconds } from '../../../../lambda/core/time.ts';
 import { forward } from '../../../../lambda/extensions/forward/forward.ts';
 import { defineSources, hmac, stripe, twilio } from '../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../support/config.ts';
@@ -304,19 +302,6 @@ describe('an event that was never sent to its route', () => {
     h.app.respond = wrapped;
     await h.resend();
 
-    expect([h.sent(), h.parked()]).toEqual([1, []]);
+    expect([h.sent(), await h.json('dlq list')]).toEqual([1, []]);
   });
 });
-
-it.each([
-  [999, true],
-  [1000, false],
-])(
-  'a redrive that started at time 1000 deletes only older spare dead letters (sent at %i, deleted: %s)',
-  (sentAt, isDeleted) => {
-    const deadLetter = (message: object): DeadLetter => Object({ message });
-    const startedOnFastClock = epochMs(1000 + seconds(900));
-
-    expect(wasParkedBefore(deadLetter({ sentAt }), epochMs(1000), startedOnFastClock)).toBe(isDeleted);
-  },
-);

@@ -4,9 +4,13 @@ import { defineSources, type SourceDefinition } from '../../../../lambda/authori
 import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
 import { createReconcileFunction } from '../../../../lambda/entry/reconcile-function.ts';
 import { createReconcileTelemetry } from '../../../../lambda/extensions/reconcile/adapters/reconcile-telemetry.ts';
+import { keep } from '../../../../lambda/keep/keep.ts';
+import { createParkedStore } from '../../../../lambda/keep/parked-store.ts';
 import { github, stripe } from '../../../../lambda/oncehook.ts';
+import { readMessages } from '../../../../lambda/work/read-messages.ts';
 import { CONFIG } from '../../../support/config.ts';
 import { APP_KEY, isAppJwt, revealsKey } from '../../../support/github-app.ts';
+import { createMemoryBodies } from '../../../support/memory-bodies.ts';
 import {
   API_KEY,
   type ProviderApiServer,
@@ -44,6 +48,7 @@ async function aComparedSource(
   });
   const receiver = await createReceiver(sources, { stripe: [SECRET] });
   const { clock, stage, queues } = receiver;
+  const { objects } = createMemoryBodies();
   const depth = () => String(queues.messages(DEAD_LETTERS).length);
   const reconcile = createReconcileFunction(CONFIG, {
     sources,
@@ -52,6 +57,7 @@ async function aComparedSource(
     get: createGet(seconds(10)),
     post: createPost(seconds(10)),
     dynamodb: stage.client,
+    objects,
     sqs: { send: (async () => ({ Attributes: { ApproximateNumberOfMessages: depth() } })) as never },
     secrets: { send: (async () => ({ SecretString: JSON.stringify(keys) })) as never },
   });
@@ -63,6 +69,7 @@ async function aComparedSource(
   return {
     ...receiver,
     interruption,
+    objects,
     deliver,
     /** Adds an event from `hoursAgo` hours ago to the fake API's event list. */
     remember: (id: string, hoursAgo: number, type = HANDLED): ProviderEvent => {
@@ -174,6 +181,20 @@ describe('a scheduled reconciliation', () => {
     await run();
 
     expect(lines()).toMatchObject([{ missing: 1, Missing: 1 }]);
+  });
+
+  it('finds an unhandled event that the keeper has stored, and still reports another as missing', async () => {
+    const { remember, deliver, run, objects, queues, clock } = await aComparedSource({ unhandled: 'park' });
+    await deliver(remember('evt_1', 2, 'customer.updated'));
+    remember('evt_2', 2, 'customer.updated');
+    const record = queues.receive(DEAD_LETTERS, 1000) ?? expect.fail();
+    const deps = { ...CONFIG, store: createParkedStore(objects, CONFIG.parkedBucket), clock, log: Object({}) };
+    await keep(deps, 'events', readMessages({ Records: [record] }));
+    queues.delete(DEAD_LETTERS, record.messageId);
+
+    await run();
+
+    expect(lines()).toMatchObject([{ parked: 1, Missing: 1 }]);
   });
 
   it('queries the GitHub webhook that reconcileEndpoint names', async () => {

@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { CONFIRM_VISIBILITY_TIMEOUT } from '../../../../../cli/dlq/discard.ts';
 import { UserError } from '../../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../../../../support/cli/a-deployment.ts';
 import { dlqOf, parked } from '../a-dlq.ts';
@@ -8,7 +7,7 @@ let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 beforeEach(async () => {
   scene = await anOperatorOfADeployment();
 });
-const { all, dlq, run } = dlqOf(() => scene);
+const { dlq, run } = dlqOf(() => scene);
 
 describe('dlq discard', () => {
   it('deletes the previewed messages, but not one that arrives during the confirmation', async () => {
@@ -39,35 +38,6 @@ describe('dlq discard', () => {
     expect([code, operator.asked]).toEqual([1, ['Permanently delete this message? [y/N] ']]);
     expect(operator.noted.join()).not.toContain('private');
     expect(dlq().visible()).toEqual(['message-1']);
-  });
-
-  it('deletes nothing if the confirmation comes too close to the end of the visibility timeout', async () => {
-    dlq().put(parked('evt_1'));
-    const late = aPerson('y', () => scene.clock.advance(CONFIRM_VISIBILITY_TIMEOUT - 59_000));
-
-    const code = await scene.operate({ terminal: late }).run('dlq', 'discard', '--all', '--reason', 'test data');
-
-    expect([code, dlq().stored.length]).toEqual([1, 1]);
-  });
-
-  it('stops before the visibility timeout ends, and reports how many messages it deleted', async () => {
-    for (let n = 0; n < 3; n += 1) dlq().put(parked(`evt_${n}`));
-    const limit = CONFIRM_VISIBILITY_TIMEOUT - 60_000;
-    let removes = 0;
-    dlq().before = (action) => {
-      if (action !== 'remove') return;
-      removes += 1;
-      // The second deletion starts exactly at the limit and succeeds. The third would start 1 ms later.
-      scene.clock.advance(removes === 1 ? limit : 1);
-    };
-
-    const { code, printed, noted } = await run('discard', '--all', '--reason', 'test data', '--yes');
-
-    expect([code, printed.length]).toEqual([1, 2]);
-    expect(noted.at(-1)).toBe(
-      'oncehook: The visibility timeout ran out. Run the command again for the rest. 2 of 3 discarded',
-    );
-    expect(all()).toEqual(['message-3']);
   });
 
   it('reports how many messages it deleted when a deletion fails', async () => {
@@ -108,7 +78,7 @@ describe('dlq discard', () => {
   it('deletes nothing if it is interrupted before the confirmation', async () => {
     dlq().put(parked('evt_1'));
     const operator = scene.operate();
-    dlq().before = () => operator.interruption.abort();
+    operator.interruption.abort();
 
     const code = await operator.run('dlq', 'discard', '--id', 'evt_1', '--reason', 'test data', '--yes');
 

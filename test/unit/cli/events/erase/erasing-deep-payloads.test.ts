@@ -82,9 +82,6 @@ it('does not read the plus sign of a longer address in an unencoded field as a s
 it('searches a dead letter with half a million ampersands in little CPU time', async () => {
   const m = await anUntaggedMailer();
   await parkForm(m, `note=${encodeURIComponent(insideStrings(ANN, 3))}&${'a&'.repeat(500_000)}`);
-  m.deployment.bodies = async () => ({
-    get: async ({ key }) => [...m.stored].find(([name]) => name.endsWith(key))?.[1],
-  });
   const before = process.cpuUsage();
 
   const { notes } = await m.run(ERASE_ANN);

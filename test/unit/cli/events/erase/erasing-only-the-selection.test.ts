@@ -75,8 +75,10 @@ describe('a batch', () => {
     const m = await aBatch({ id: 'b', type: 'paid' });
     const record = await m.services.history?.read('ledger#b');
     let late: Promise<unknown> | undefined;
-    m.queues.before = () => {
+    const { worker } = m.deployment;
+    m.deployment.worker = () => {
       late ??= record && m.services.history?.save({ ...record, key: 'ledger#late', revision: 0 });
+      return worker();
     };
 
     const { code } = await m.run(`${ERASE_ANN} --whole-batch`);

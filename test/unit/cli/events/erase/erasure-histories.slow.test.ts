@@ -144,19 +144,11 @@ it('ends as an uninterrupted run does when it is killed at any request and repea
   const expected = await endOf(uninterrupted);
   expect(expected).toMatchObject({ places: [], mailed: ['undefined@example.com'] });
 
-  let hidden = 0;
   for (let step = 1; ; step += 1) {
     const m = await aBatchOfAnn();
     const isFinished = (await m.runKilledAt(step, command)) === 'finished';
-    let { code, notes } = await m.run(command);
-    if (notes.includes('must be read completely')) {
-      expect(code).toBe(2);
-      hidden += 1;
-      m.clock.advance(300_000);
-      ({ code, notes } = await m.run(command));
-    }
+    const { code, notes } = await m.run(command);
     expect([code, await endOf(m)], `killed at request ${step}\n${notes}`).toEqual([0, expected]);
     if (isFinished) break;
   }
-  expect(hidden).toBeGreaterThan(0);
 });

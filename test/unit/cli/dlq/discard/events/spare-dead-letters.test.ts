@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { epochMs, seconds } from '../../../../../../lambda/core/time.ts';
+import { seconds } from '../../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
 import { aLedger, credit } from '../../../../../support/history/a-bad-release.ts';
 import { aParkedEvent, DISCARD } from '../../../../../support/history/a-parked-event.ts';
 import { anOutage } from '../../../../../support/history/an-outage.ts';
 
-describe.each([false, true])('dlq discard of a duplicate that a redrive has left (history off: %s)', (isOff) => {
+describe.each([false, true])('dlq discard of another payload that a redrive has left (history off: %s)', (isOff) => {
   async function aRedrivenEvent(spares = 1) {
     const stack = await aParkedEvent({ isOff });
     for (let n = 0; n < spares; n += 1) {
-      stack.putSpare();
+      stack.putSpare(`{"other":${n}}`);
       stack.clock.advance(1000);
     }
     expect((await stack.run('dlq redrive --all')).code).toBe(2);
@@ -35,21 +35,19 @@ describe.each([false, true])('dlq discard of a duplicate that a redrive has left
     expect([await stack.applied(), stack.parked()]).toEqual([{ e1: 1 }, []]);
   });
 
-  it('leaves the redrive after another run that did not reach the duplicate', async () => {
-    const stack = await aRedrivenEvent(2);
-    await stack.run('dlq redrive --all --max 1');
+  it('is not redriven while the first payload is being retried', async () => {
+    const stack = await aRedrivenEvent();
+    stack.route.error = new Error('down');
+    await stack.workAll();
+    stack.clock.advance(seconds(600));
 
-    await stack.run(DISCARD);
-    await stack.drain();
-
-    expect(await stack.applied()).toEqual({ e1: 1 });
+    expect(await stack.json('dlq redrive --all')).toMatchObject([{ kind: 'again' }]);
   });
 
-  it.each(['--stop-replays', 'a later dead letter'])('stops the redrive with %s', async (how) => {
+  it('stops the redrive with --stop-replays', async () => {
     const stack = await aRedrivenEvent();
-    if (how !== '--stop-replays') stack.putSpare();
 
-    await stack.run(how === '--stop-replays' ? `${DISCARD} ${how}` : DISCARD);
+    await stack.run(`${DISCARD} --stop-replays`);
     await stack.drain();
 
     expect(await stack.applied()).toEqual({});
@@ -58,7 +56,8 @@ describe.each([false, true])('dlq discard of a duplicate that a redrive has left
   it.each(['queued', 'failed'])('leaves the %s redrive of an event that had no row', async (state) => {
     const h = await aLedger({ isOff });
     h.release('good', { process: 'queued' });
-    await h.pay('e1', 'e1');
+    await h.pay('e1');
+    await h.deliver('e1', 'paid', { attempt: 2 }, 'ledger');
     h.release('bad', { on: { other: credit(1) } });
     await h.workAll();
     h.clock.advance(1000);
@@ -89,16 +88,7 @@ describe.each([false, true])('dlq discard of a duplicate that a redrive has left
 it("noting a redrive's payload does not recreate a row that has expired", async () => {
   const stack = await anOutage();
 
-  await stack.services.inbox.noteRedrive({ key: 'app#gone', claimToken: 'old' }, 'hash');
+  await stack.services.inbox.noteRedrive({ key: 'app#gone', claimToken: 'old' }, 'hash', stack.clock.now());
 
   expect(await stack.stage.items('inbox')).toEqual([]);
-});
-
-it('noting spare dead letters keeps the latest time, whatever their order', async () => {
-  const stack = await aParkedEvent();
-  await stack.run('dlq redrive --all');
-
-  for (const sentAt of [2000, 1000]) await stack.services.inbox.noteSpare('app#e1', epochMs(sentAt));
-
-  expect((await stack.row('e1')).lastRedrive?.sparesUpTo).toBe(2000);
 });

@@ -51,12 +51,7 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     ['the same payload stops', false, {}],
   ])('of a dead letter with %s a waiting redrive', async (_, isOther, applied) => {
     const stack = await aParkedEvent({ isOff });
-    if (isOther) {
-      stack.route.error = new Permanent('no such plan');
-      await stack.deliver('e1', 'paid', { note: 'resent' }, 'app');
-      await stack.workAll();
-      stack.route.error = undefined;
-    }
+    if (isOther) stack.putSpare('{"note":"resent"}');
     await stack.run('dlq redrive --all');
     if (!isOther) stack.putSpare();
 
@@ -70,11 +65,11 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
 
   it("of a spare dead letter stops a resend's retries once its redrive has been discarded", async () => {
     const stack = await aParkedEvent({ isOff });
-    stack.putSpare();
-    stack.putSpare();
     await stack.run('dlq redrive --all');
-    await stack.run(`${DISCARD} --max 1 --stop-replays`);
+    stack.putSpare();
+    await stack.run(`${DISCARD} --stop-replays`);
     await stack.drain();
+    stack.putSpare();
     stack.clock.advance(seconds(60));
     stack.route.error = new Error('down');
     await stack.fail(['e1']);
@@ -92,7 +87,7 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     await stack.run(DISCARD);
     stack.putSpare();
 
-    expect(await stack.json('dlq redrive --all')).toMatchObject([{ kind: 'discarded' }]);
+    expect(await stack.json('dlq redrive --id e1')).toMatchObject([{ kind: 'discarded' }]);
   });
 
   it('does not stop a later delivery', async () => {
@@ -374,17 +369,6 @@ describe('a parked repair', () => {
       expect(h.parked()).toHaveLength(kept.includes('--id') ? 1 : 0);
     },
   );
-
-  it('is applied by its redrive after the discard of a duplicate that the redrive left', async () => {
-    const h = await parkedRepairs();
-    h.queues.put(DEAD_LETTERS, h.queues.messages(DEAD_LETTERS)[0]?.body ?? '');
-    expect((await h.run('dlq redrive --all')).code).toBe(2);
-
-    await h.run('dlq discard --all --reason rest --yes');
-    await h.workAll();
-
-    expect([await h.balances(), h.parked()]).toMatchObject([{ b1: 1, b2: 1 }, []]);
-  });
 
   it('is not applied by a waiting redrive once it is discarded, and the command says how to run it after all', async () => {
     const h = await parkedRepairs();

@@ -182,9 +182,9 @@ it("the console lists a message under its row's reason, even if only an older de
 it('a discard of the wrong message also stops its queued redrive, once a replay has corrected it', async () => {
   const m = await aParkedReceipt();
   const { body, attributes } = m.queues.messages(m.urls.outboxDlq)[0] ?? expect.fail();
-  m.queues.put(m.urls.outboxDlq, body, attributes);
   m.clock.advance(1000);
   await m.run(REDRIVE);
+  m.queues.put(m.urls.outboxDlq, body, attributes);
   m.release('fixed', { on: { paid: async (_event, work) => void work.emit('receipt', { to: RIGHT }) } });
   await m.run(REPLAY).then(() => m.workAll());
   m.api.recover();

@@ -1,0 +1,49 @@
+/** Deletes the keeper's copies of bodies at once, instead of leaving them to its daily cleanup. */
+
+import { bodyHashOf } from '../../lambda/keep/dead-letter.ts';
+import { lastPartOf } from '../../lambda/keep/parked-store.ts';
+import type { OperatorParked } from '../aws/deployment.ts';
+import type { Terminal } from '../base/ports.ts';
+import { printable, shellWord } from '../base/printable.ts';
+import { suggest } from '../base/suggest.ts';
+import { preview } from '../toolkit/bulk.ts';
+
+/** History records this many characters of a body's hash. */
+const PREFIX_CHARACTERS = 16;
+
+/**
+ * Deletes each copy of these bodies that no parked event refers to. Call it after the DLQs were seen empty. An entry that is
+ * parked during the call can lose its copy, and then depends on the original or on history.
+ *
+ * @param hashes The bodies' hashes, or their prefixes in history.
+ * @param hasBatch Whether a body may be that of a small batch, which is inside the dead letter of each entry.
+ * @returns The keys of the parked events that still need one of the bodies.
+ */
+export async function eraseBodies(
+  parked: OperatorParked,
+  hashes: readonly (string | undefined)[],
+  hasBatch: boolean,
+): Promise<readonly string[]> {
+  const prefixes = new Set(hashes.flatMap((hash) => hash?.slice(0, PREFIX_CHARACTERS) || []));
+  const isErased = (hash = ''): boolean => prefixes.has(hash.slice(0, PREFIX_CHARACTERS));
+  if (prefixes.size === 0) return [];
+  const unused = new Set((await parked.listCopies()).filter((key) => isErased(lastPartOf(key))));
+  if (unused.size === 0 && !hasBatch) return [];
+  const needing = new Set<string>();
+  for await (const page of parked.loadObjects(await parked.list('events'))) {
+    for (const each of page) {
+      const isShared = each.copy !== undefined || (each.kind === 'event' && each.envelope.itemIndex !== undefined);
+      if (isShared && isErased(bodyHashOf(each))) needing.add(each.identity);
+      unused.delete(each.copy ?? '');
+    }
+  }
+  await parked.remove([...unused]);
+  return [...needing];
+}
+
+export const noteNeededBodies = (terminal: Terminal, needing: readonly string[]): void =>
+  preview(terminal, needing, (key) =>
+    printable(
+      `A body was not erased, because the parked event ${shellWord(key)} still needs it. Discard that event, or redrive it and erase it afterward. See: ${suggest('dlq show', key)}`,
+    ),
+  );

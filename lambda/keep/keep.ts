@@ -1,0 +1,98 @@
+/**
+ * The keeper moves each dead letter to the bucket of parked work, where it does not expire. It runs no code of the user's.
+ *
+ * A dead letter is acknowledged only after its body's copy and then its object are stored. A crash before that leaves it in
+ * its DLQ, and at worst an unused copy, which the daily cleanup deletes.
+ */
+
+import type { ReadRecords } from '../adapters/dynamodb/read-records.ts';
+import type { Log } from '../adapters/telemetry/log.ts';
+import { PARKED_METRICS } from '../contract.ts';
+import { isOncehookError } from '../core/errors.ts';
+import type { Clock } from '../core/ports.ts';
+import { isStored } from '../core/queue/envelope.ts';
+import type { QueueMessage } from '../core/queue/queue-message.ts';
+import { days, type EpochMs, plus, seconds } from '../core/time.ts';
+import type { BatchResponse } from '../work/process-batch.ts';
+import { type DeadLetter, DLQ_NAMES, type DlqName, readDeadLetter } from './dead-letter.ts';
+import { copiesOf, type ParkedItem, type ParkedStore } from './parked-store.ts';
+import { findSettled } from './settled.ts';
+
+export interface KeepDeps {
+  readonly store: ParkedStore;
+  readonly bodiesBucket: string;
+  readonly readRows: ReadRecords;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly log: Pick<Log, 'write' | 'measure'>;
+}
+
+/** Stores a batch of one DLQ. The keys keep a FIFO group's order, so the messages are stored concurrently. */
+export async function keep(
+  { store, bodiesBucket, clock, log }: Omit<KeepDeps, 'readRows'>,
+  queue: DlqName,
+  messages: readonly QueueMessage[],
+): Promise<BatchResponse> {
+  const copies = new Map<string, Promise<string | undefined>>();
+  function copyOnce(deadLetter: DeadLetter): Promise<string | undefined> | undefined {
+    const body = deadLetter.kind === 'event' ? deadLetter.envelope.body : undefined;
+    // A message that was moved here from another stack points to a bucket that the keeper may not read.
+    if (body === undefined || !isStored(body) || body.bucket !== bodiesBucket) return undefined;
+    if (!copies.has(body.key)) copies.set(body.key, store.copyBody(deadLetter, clock.now()));
+    return copies.get(body.key);
+  }
+
+  async function keepOne(message: QueueMessage): Promise<BatchResponse['batchItemFailures']> {
+    const deadLetter = readDeadLetter(queue, message);
+    try {
+      await store.put({ ...deadLetter, copy: await copyOnce(deadLetter) });
+      return [];
+    } catch (error) {
+      if (!isOncehookError(error)) throw error;
+      log.write('ERROR', 'a dead letter could not be stored', { messageId: message.messageId, error: error.message });
+      return [{ itemIdentifier: message.messageId }];
+    }
+  }
+  return { batchItemFailures: (await Promise.all(messages.map(keepOne))).flat() };
+}
+
+const RUN_EVERY = seconds(60);
+
+/** How many items one run examines. Each costs a read in S3 and in the inbox, for as long as it is parked. */
+export const EXAMINED_PER_RUN = 100;
+
+/** The run of each minute: deletes settled items, and reports how many are left. A day's first run also deletes copies. */
+export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promise<void> {
+  const { store, readRows, clock, log } = deps;
+  const now = clock.now();
+  const items = (await Promise.all(DLQ_NAMES.map(store.list))).flat();
+  const deleted: DlqName[] = [];
+  try {
+    for await (const page of store.loadPages(turnOf(items, now))) {
+      const settled = [...(await findSettled(store, readRows, page, now))];
+      await Promise.all(settled.map(({ keys }) => store.remove(keys)));
+      deleted.push(...settled.map(({ queue }) => queue));
+    }
+  } finally {
+    // The alarms need the counts even while the inbox is unavailable.
+    const countOf = (name: DlqName): number =>
+      items.filter(({ queue }) => queue === name).length - deleted.filter((queue) => queue === name).length;
+    log.measure(queues.map((name) => ({ name: PARKED_METRICS[name], value: countOf(name) })));
+  }
+  if (now % days(1) < RUN_EVERY) await deleteUnusedCopies(store, now);
+}
+
+/** The items whose turn it is. An outbound webhook has no inbox row, so nothing settles it. */
+function turnOf(all: readonly ParkedItem[], now: EpochMs): readonly ParkedItem[] {
+  const items = all.filter(({ queue }) => queue !== 'deliveries');
+  const turn = Math.floor(now / RUN_EVERY) % Math.ceil(items.length / EXAMINED_PER_RUN);
+  return items.slice(turn * EXAMINED_PER_RUN, (turn + 1) * EXAMINED_PER_RUN);
+}
+
+async function deleteUnusedCopies(store: ParkedStore, now: EpochMs): Promise<void> {
+  const yesterday = copiesOf(plus(now, -days(1)));
+  const unused = new Set((await store.listCopies()).filter((key) => key < yesterday));
+  if (unused.size === 0) return;
+  for await (const page of store.loadObjects(await store.list('events')))
+    for (const { copy = '' } of page) unused.delete(copy);
+  await store.remove([...unused]);
+}
