@@ -13,7 +13,7 @@ const PREFIX_CHARACTERS = 16;
 
 /**
  * Deletes each copy of these bodies that no parked event refers to. Call it after the DLQs were seen empty. An entry that is
- * parked during the call can lose its copy, and then depends on the original or on history.
+ * parked during the call can lose its copy, which the keeper's review then replaces.
  *
  * @param hashes The bodies' hashes, or their prefixes in history.
  * @param hasBatch Whether a body may be that of a small batch, which is inside the dead letter of each entry.

@@ -60,14 +60,25 @@ const RUN_EVERY = seconds(60);
 /** How many items one run examines. Each costs a read in S3 and in the inbox, for as long as it is parked. */
 export const EXAMINED_PER_RUN = 100;
 
-/** The run of each minute: deletes settled items, and reports how many are left. A day's first run also deletes copies. */
+/**
+ * The run of each minute: deletes settled items, replaces missing copies, and reports how many items are left. A day's first
+ * run also deletes unused copies.
+ */
 export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promise<void> {
   const { store, readRows, clock, log } = deps;
   const now = clock.now();
   const items = (await Promise.all(DLQ_NAMES.map(store.list))).flat();
   const deleted: DlqName[] = [];
   try {
-    for await (const page of store.loadPages(turnOf(items, now))) {
+    const turn = turnOf(items, now);
+    // A discard deletes an item before its copy. The copies are listed before the items are read, so that its copy stays deleted.
+    const copies = new Set(turn.some(({ queue }) => queue === 'events') ? await store.listCopies() : []);
+    for await (const page of store.loadPages(turn)) {
+      for (const each of page) {
+        if (each.copy === undefined || copies.has(each.copy)) continue;
+        await store.replaceCopy(each);
+        copies.add(each.copy);
+      }
       const settled = [...(await findSettled(store, readRows, page, now))];
       await Promise.all(settled.map(({ keys }) => store.remove(keys)));
       deleted.push(...settled.map(({ queue }) => queue));

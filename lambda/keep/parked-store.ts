@@ -15,6 +15,7 @@
  * - The keeper stores a dead letter twice. Both puts have one key and one message.
  * - A dead letter refers to a copy while the keeper deletes it as unused. A new dead letter uses today's copy, and only
  *   copies from before yesterday are deleted.
+ * - A dead letter refers to today's copy while a discard deletes it as unused. The keeper's review copies the original again.
  * - A crash interrupts the deletion of an item. The oldest object goes first, so the same one still speaks for it.
  */
 
@@ -111,6 +112,12 @@ export function createParkedStore(objects: ObjectStore, bucket: string) {
       const key = `${copiesOf(now)}${sha256Hex(unpackBody(deadLetter.envelope, bytes).rawBody)}`;
       await objects.put(key, bytes, bucket);
       return key;
+    },
+    /** Copies the original again under the key that the dead letter refers to, if it still exists. */
+    async replaceCopy(deadLetter: DeadLetter): Promise<void> {
+      if (deadLetter.kind !== 'event' || deadLetter.copy === undefined || !isStored(deadLetter.envelope.body)) return;
+      const bytes = await objects.get(deadLetter.envelope.body);
+      if (bytes !== undefined) await objects.put(deadLetter.copy, bytes, bucket);
     },
     async put(deadLetter: DeadLetter): Promise<void> {
       const { receipt: _, ...message } = deadLetter.message;
