@@ -29,6 +29,19 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     expect(await mayForce('later', 0, 300_000)).toBe(true);
   });
 
+  it('lets only its holder release a force, and keeps older dead letters excluded', async () => {
+    const { store, inbox } = await make();
+    const { key } = anEvent();
+    const mayForce = (messageId: string, sentAfter: number) =>
+      inbox.mayForce(key, { messageId, sentAt: plus(T0, sentAfter) }, T0, messageId);
+    await store.putClaim(wanted('token-1'));
+    await mayForce('first', 0);
+    await mayForce('later', 1);
+
+    expect([await inbox.releaseForce(key, 'first'), await inbox.releaseForce(key, 'later')]).toEqual([false, true]);
+    expect([await mayForce('first', 0), await mayForce('later', 1)]).toEqual([false, true]);
+  });
+
   it('lets no other payload follow a redrive, until its lease ends or the row is parked again', async () => {
     const { store, inbox } = await make();
     const isNoted = async (hash: string, after = 0, claimToken = 'token-1') =>
