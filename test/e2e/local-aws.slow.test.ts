@@ -160,7 +160,7 @@ describe('the test application on the local emulator', () => {
 
     const forNew = ['dynamodb PutItem', 'dynamodb TransactWriteItems'];
     const atStart = cold.calls.slice(0, 2).toSorted();
-    expect(atStart).toEqual(['dynamodb GetItem', 'secretsmanager GetSecretValue']);
+    expect(atStart).toEqual(['dynamodb UpdateItem', 'secretsmanager GetSecretValue']);
     expect(cold).toMatchObject({ outcome: 'processed', calls: { length: 4 } });
     expect(cold.calls.slice(2)).toEqual(forNew);
     expect(warm).toEqual({ outcome: 'processed', calls: forNew });

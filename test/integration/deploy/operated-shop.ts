@@ -59,8 +59,9 @@ export async function openShop(place: DeployTarget, app: ReturnType<typeof deplo
 
   /** Returns the status and the body of the response. */
   async function post(url: string, secret: string, type: string, id: string): Promise<string> {
-    const body = JSON.stringify({ id, type, livemode: false, data: { object: { customer: `cus_${id}` } } });
     const now = Math.floor(Date.now() / 1000);
+    const data = { object: { customer: `cus_${id}` } };
+    const body = JSON.stringify({ id, type, created: now, livemode: false, data });
     const signature = createHmac('sha256', secret).update(`${now}.${body}`).digest('hex');
     const { host, port, pathname: path } = new URL(url);
     const headers = { host, 'content-type': 'application/json', 'stripe-signature': `t=${now},v1=${signature}` };

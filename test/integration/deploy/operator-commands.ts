@@ -56,7 +56,8 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
       await shop.deliver('order.paid', 'a1', 'a2', 'a3', 'a4');
       const { release } = JSON.parse(/^\{.*/m.exec(await shop.cli('events show shop a4 --json'))?.[0] ?? '');
       // Repairs are queued concurrently. At this pace, the first is sent before the second starts.
-      const repair = `events repair fix --source shop --release ${release} --rate 1 --limit 2 --yes`;
+      const selection = `--source shop --release ${release} --accept-warnings`;
+      const repair = `events repair fix ${selection} --rate 1 --limit 2 --yes`;
 
       await shop.kill(repair, 'before');
       await shop.expectCommits('fixed', { a1: 1, a2: 0, a3: 0, a4: 0 });
@@ -84,10 +85,10 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
     it('stops, undoes and resumes a repair, and runs a discarded one after it is cleared', async () => {
       const [b1, b2] = ['repair:fix:shop#b1', 'repair:fix:shop#b2'] as const;
       await shop.deliver('order.paid', 'b1', 'b2', 'b3');
-      await shop.cliWithPayloads('events repair fix b3 --yes');
+      await shop.cliWithPayloads('events repair fix b3 --accept-warnings --yes');
       await shop.expectCommits('fixed', { b3: 1 });
       await shop.beginOutage('fixed');
-      await shop.cliWithPayloads('events repair fix b1 b2 --yes');
+      await shop.cliWithPayloads('events repair fix b1 b2 --accept-warnings --yes');
       await shop.expectStatus('failed', b1, b2);
 
       await shop.cli('events repair fix --stop');
@@ -96,7 +97,7 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
       await shop.expectStatus('parked', b1, b2);
       expect(await shop.cli('doctor --no-probes')).toContain('2 repairs parked as stopped');
 
-      await shop.cliWithPayloads('events repair undo --source repair:fix:shop --yes');
+      await shop.cliWithPayloads('events repair undo --source repair:fix:shop --accept-warnings --yes');
       await shop.expectCommits('undone', { b1: 0, b2: 0, b3: 1 });
 
       await shop.cli(`dlq discard --tag cus_b1 ${DECIDED}`);
@@ -105,7 +106,7 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
       await shop.expectCommits('fixed', { b1: 0, b2: 1 });
 
       await shop.cli(`inbox clear repair:fix:shop b1 ${DECIDED}`);
-      await shop.cliWithPayloads('events repair fix b1 --yes');
+      await shop.cliWithPayloads('events repair fix b1 --accept-warnings --yes');
       await shop.expectCommits('fixed', { b1: 1, b2: 1, b3: 1 });
 
       await deployed().app.putMetric('Processed', 'repair:fix:shop', 7);

@@ -88,9 +88,9 @@ describe('a repeated replay of one event', () => {
     await h.workAll();
     purgeQueue(h);
     h.clock.advance(hours(1));
-    await h.run('inbox clear b1 --reason again --yes');
+    await h.run('inbox clear b1 --reason lost --yes');
 
-    await h.run('events replay b1 --reason again --yes');
+    await h.run('events replay b1 --reason restored --yes');
 
     expect(h.queued()).toHaveLength(1);
   });

@@ -91,7 +91,7 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
 
   async function replay(to: string): Promise<void> {
     m.release('next', { on: { paid: async (_event, work) => void work.emit('receipt', { to }, { group: 'cus_a' }) } });
-    await m.run('events replay ledger a1 --reason wrong --yes');
+    await m.run(`events replay ledger a1 --reason wrong-${emitted.length} --yes`);
     await m.workAll();
     await dispatch();
   }
