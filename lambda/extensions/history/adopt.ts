@@ -31,6 +31,8 @@ export function createAdopt({ table, readRow, load, listParked, deadLetters, clo
     if ((await list())(key)) return;
     const [record, now] = [await table.read(key), clock.now()];
     if (record === undefined || !isDeadLettered(record, now)) return;
+    // The dead letter of such a record is listed under its first ID.
+    if (record.isAside === true && record.state === 'parked') return;
     const row = await readRow(record.rowKey ?? key);
     // A crash can leave the record unfinished, and so without an expiry time.
     if (row !== undefined && isFinished(row)) await table.save(withExpiry({ ...record, state: 'finished' }, now));

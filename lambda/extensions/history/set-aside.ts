@@ -33,7 +33,8 @@ export async function exchange(
   previous: HistoryRecord,
   next: HistoryRecord,
 ): Promise<HistoryRecord> {
-  if (previous.state === 'ignored' || previous.erased !== undefined) await setAside(deps, previous);
+  if (previous.state === 'ignored' || isParkedWithoutHandler(previous) || previous.erased !== undefined)
+    await setAside(deps, previous);
   const now = deps.clock.now();
   const own = next.fingerprint && (await deps.table.read(secondIdOf(next.key, { digest: next.fingerprint })));
   const aside = own && own.isAside === true && isCurrent(own, now) ? own : undefined;
@@ -44,8 +45,14 @@ export async function exchange(
   }
   // A changed retry can take over the row of an event that was claimed, and then has that event's data.
   const mayBeRetry = previous.state === 'accepted' && previous.types[0] === next.types[0];
-  return withExpiry({ ...next, erased: aside?.erased ?? (mayBeRetry ? previous.erased : undefined) }, now);
+  // The other event's park says nothing about this one, which would otherwise be set aside in turn.
+  const unparked = isParkedWithoutHandler(next) && ({ state: 'accepted', parkReason: undefined } as const);
+  return withExpiry({ ...next, ...unparked, erased: aside?.erased ?? (mayBeRetry ? previous.erased : undefined) }, now);
 }
+
+/** Such an event has made no claim. Its dead letter keeps the first ID. */
+export const isParkedWithoutHandler = ({ state, parkReason }: HistoryRecord): boolean =>
+  state === 'parked' && parkReason === 'no-handler';
 
 async function setAside(deps: SetAsideDeps, record: HistoryRecord): Promise<void> {
   if (record.fingerprint === undefined) return;

@@ -176,3 +176,58 @@ describe.each(['inline', 'queued'])('with process: %s, a second event that is pa
     expect(h.parked().map(({ eventId }) => eventId)).toContain('1001');
   });
 });
+
+describe('an event that was parked without a handler before another took its ID', () => {
+  const ERASE = 'events erase --source shop --payload-value ann@example.com --reason test --yes';
+
+  async function parkedFirst(paid: Handler = count) {
+    const h = await anOrderBook({ on: { paid }, unhandled: 'park' });
+    await h.send(h.paidOnly, { body: { id: 1001, type: 'refunded', who: 'ann@example.com' } }, order('paid'));
+    return h;
+  }
+
+  it('is reported as unfinished by an erasure', async () => {
+    const h = await parkedFirst();
+
+    expect((await h.run(ERASE)).code).toBe(2);
+    expect(await h.json('events list --status parked')).toMatchObject([{ type: 'refunded' }]);
+  });
+
+  it.each(['by value', 'by ID'])('loses its dead letter to a complete erasure %s', async (how) => {
+    const h = await parkedFirst();
+    const [{ eventId }] = await h.json('events list --type refunded');
+
+    const erase = how === 'by ID' ? `events erase shop ${eventId} --reason test --yes` : ERASE;
+    const { code } = await h.run(`${erase} --complete`);
+
+    expect([code, h.parked(), await h.withPayload()]).toEqual([0, [], ['shop#1001']]);
+  });
+
+  it('keeps its dead letter in a complete erasure of the other', async () => {
+    const h = await parkedFirst();
+
+    const { code } = await h.run('events erase shop 1001 --complete --reason test --yes');
+
+    expect([code, h.parked().length]).toEqual([0, 1]);
+  });
+
+  it('is discarded without the other', async () => {
+    const h = await parkedFirst(() => Promise.reject(new Error('unavailable')));
+
+    expect((await h.run('dlq discard --all --reason test --yes')).code).toBe(0);
+
+    expect(await h.result()).toEqual(applied(1));
+    expect(await h.json('events list --status discarded')).toMatchObject([{ type: 'refunded' }]);
+  });
+
+  it('is applied once by a forced redrive, and keeps one record', async () => {
+    const h = await parkedFirst();
+
+    await h.run('dlq redrive --all --yes');
+    expect(await h.result()).toEqual(SECOND_PARKED);
+    await h.run('dlq redrive --all --process-ambiguous --yes');
+
+    expect(await h.result()).toEqual(applied(2));
+    expect(await h.json('events list')).toMatchObject([{ status: 'processed' }, { status: 'processed' }]);
+  });
+});
