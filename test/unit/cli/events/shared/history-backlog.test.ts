@@ -20,7 +20,7 @@ async function aBacklog() {
 describe.each([
   ['repair tenfold --source ledger --release bad', 2, 2],
   ['repair tenfold recorded', 0, 1],
-  ['replay --source ledger --release bad --reason test', 0, 2],
+  ['replay --source ledger --release bad --reason test', 2, 2],
   ['replay recorded --reason test', 0, 1],
   ['backfill', 0, 0],
   ['erase --tag cus_7 --reason test', 0, 2],
