@@ -1,6 +1,6 @@
 /** Deletes the keeper's copies of bodies at once, instead of leaving them to its daily cleanup. */
 
-import { bodyHashOf } from '../../lambda/keep/dead-letter.ts';
+import { bodyHashOf, type DeadLetter } from '../../lambda/keep/dead-letter.ts';
 import { lastPartOf } from '../../lambda/keep/parked-store.ts';
 import type { OperatorParked } from '../aws/deployment.ts';
 import type { Terminal } from '../base/ports.ts';
@@ -10,6 +10,19 @@ import { preview } from '../toolkit/bulk.ts';
 
 /** History records this many characters of a body's hash. */
 const PREFIX_CHARACTERS = 16;
+
+/** The hashes of the bodies of a parked event, whose retries can differ. Call it before the item is removed. */
+export async function readBodyHashes(
+  parked: OperatorParked,
+  deadLetter: DeadLetter,
+): Promise<readonly (string | undefined)[]> {
+  const { kind, queue, keys = [] } = deadLetter;
+  if (kind !== 'event') return [];
+  const hashes = [bodyHashOf(deadLetter)];
+  for await (const page of parked.loadObjects(keys.length > 1 ? [{ queue, identityHash: '', keys }] : []))
+    hashes.push(...page.map(bodyHashOf));
+  return hashes;
+}
 
 /**
  * Deletes each copy of these bodies that no parked event refers to. Call it after the DLQs were seen empty. An entry that is
@@ -41,9 +54,10 @@ export async function eraseBodies(
   return [...needing];
 }
 
-export const noteNeededBodies = (terminal: Terminal, needing: readonly string[]): void =>
-  preview(terminal, needing, (key) =>
-    printable(
-      `A body was not erased, because the parked event ${shellWord(key)} still needs it. Discard that event, or redrive it and erase it afterward. See: ${suggest('dlq show', key)}`,
-    ),
+export const describeNeededBody = (key: string): string =>
+  printable(
+    `A body was not erased, because the parked event ${shellWord(key)} still needs it. Discard that event, or redrive it and erase it afterward. See: ${suggest('dlq show', key)}`,
   );
+
+export const noteNeededBodies = (terminal: Terminal, needing: readonly string[]): void =>
+  preview(terminal, needing, describeNeededBody);

@@ -1,10 +1,9 @@
 /** Erases events from the bucket of parked work. It runs before history is erased, which has the hashes of their bodies. */
 
-import { bodyHashOf } from '../../../lambda/keep/dead-letter.ts';
 import { findSettled } from '../../../lambda/keep/settled.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { printable, shellWord } from '../../base/printable.ts';
-import { eraseBodies, noteNeededBodies } from '../../dlq/erase-bodies.ts';
+import { eraseBodies, noteNeededBodies, readBodyHashes } from '../../dlq/erase-bodies.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import type { KnownEvent } from '../../records/event-summary.ts';
 import { keysOf } from '../../records/find-repairs.ts';
@@ -50,8 +49,8 @@ export async function eraseSettled(
   const { isComplete } = await visitDeadLetters(services, terminal, interruption, async (each, { key }, scan) => {
     if (!keys.has(key)) return;
     if ((await findSettled(parked, services.inbox.readMany, [each], services.clock.now())).size > 0) {
+      hashes.push(...(await readBodyHashes(parked, each)));
       await scan.remove(each);
-      if (each.copy !== undefined) hashes.push(bodyHashOf(each));
     } else if (!reported.has(key)) left.add(each.identity);
   });
   preview(terminal, [...left], (identity) =>

@@ -30,6 +30,7 @@ interface Options {
   readonly isFifo?: boolean;
   readonly isOff?: boolean;
   readonly effects?: boolean;
+  readonly uniqueIds?: boolean;
   readonly hasSteps?: boolean;
   readonly name?: string;
   /** Replaces the consumer that mails. */
