@@ -47,12 +47,16 @@ it('a forwarded event reaches its route', async () => {
   onTestFinished(route.close);
   const k = await aKeeper({ isOff: true });
   await k.deliver('e1', 'broken', LARGE);
-  // After 30 days the route may have deleted its record, so the worker parks the event as possibly applied.
-  await k.passDays(20);
+  await k.passDays(40);
+  expect(k.stored.size).toBe(0);
   k.deploySources(
     defineSources({ shop: { provider: hmac(SHOP), on: { broken: forward(route.url, { secret: 'app' }) } } }),
   );
 
+  // After 30 days the route may have deleted its record, so the worker parks the event as possibly applied.
+  await k.run('dlq redrive --all').then(() => k.workAll());
+  expect([route.requests.length, await k.json('dlq list')]).toMatchObject([0, [{ reason: 'possibly-applied' }]]);
+  await k.run('inbox clear shop e1 --reason checked --yes');
   await k.run('dlq redrive --all').then(() => k.workAll());
 
   expect([route.requests.length, await k.json('dlq list')]).toEqual([1, []]);
