@@ -45,8 +45,11 @@ export async function openDlq(
   access: DlqAccess,
 ): Promise<OpenDlq> {
   const deployment = await openTarget(options, context);
-  await deployment.parked();
-  if (options.queue !== undefined) await deployment.queue(options.queue);
+  const parked = await deployment.parked();
+  const { queue } = options;
+  // Parked webhooks outlast their queue, which only a redrive needs.
+  const isQueueOptional = queue === 'deliveries' && access !== 'redrive' && (await parked.list(queue)).length > 0;
+  if (queue !== undefined && !isQueueOptional) await deployment.queue(queue);
   const services = await openEventServices(deployment, context.clock);
   const { byTag, isTenantsTag } = await createTagFilter(services, options, context.terminal);
   return {

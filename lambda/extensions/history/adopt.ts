@@ -4,7 +4,7 @@
  */
 
 import type { DeadLetters } from '../../adapters/sqs/events-queue.ts';
-import { type InboxRow, isFinished } from '../../core/inbox/inbox-row.ts';
+import { type InboxRow, isFinished, storedType } from '../../core/inbox/inbox-row.ts';
 import { once } from '../../core/once.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type Envelope, toDeadLetter } from '../../core/queue/envelope.ts';
@@ -33,7 +33,11 @@ export function createAdopt({ table, readRow, load, listParked, deadLetters, clo
     if (record === undefined || !isDeadLettered(record, now)) return;
     // The dead letter of such a record is listed under its first ID.
     if (record.isAside === true && record.state === 'parked') return;
-    const row = await readRow(record.rowKey ?? key);
+    const found = await readRow(record.rowKey ?? key);
+    // A marker, or the row of another event with this ID, says nothing about this event.
+    const isOwn =
+      found !== undefined && found.markerOf === undefined && record.types.map(storedType).includes(found.type);
+    const row = isOwn ? found : undefined;
     // A crash can leave the record unfinished, and so without an expiry time.
     if (row !== undefined && isFinished(row)) await table.save(withExpiry({ ...record, state: 'finished' }, now));
     else if (row?.discard?.isCurrent === true && (record.changedAt ?? 0) <= row.discard.at) {

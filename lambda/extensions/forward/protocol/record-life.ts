@@ -14,7 +14,7 @@ import { days, type EpochMs, milliseconds } from '../../../core/time.ts';
 import type { ForwardedAttempt } from './forward-header.ts';
 
 /**
- * How long `db.route` keeps a record: longer than the longest `retryFor` plus 14 days in the dead-letter queue. It is
+ * How long `db.route` keeps a record: longer than the longest `retryFor`. A parked event can outlast it. It is
  * not configurable and must never be increased, because existing records would then expire earlier than `mayBePruned`
  * assumes.
  */

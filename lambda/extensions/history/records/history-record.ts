@@ -97,7 +97,8 @@ export interface HistoryRecord {
 
 /**
  * The minimum retention of a discarded or erased event's record (its tombstone). It must outlast every message that
- * could still carry the event: 14 days in a queue, then 14 in the dead-letter queue.
+ * could still carry the event: 14 days in a queue, then at most 14 in the DLQ before the keeper stores it. A discard
+ * or erasure deletes what the keeper has stored.
  */
 export const TOMBSTONE_DAYS = 30;
 
