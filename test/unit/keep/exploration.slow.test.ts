@@ -6,8 +6,30 @@ import { expect, it } from 'vitest';
 import { OncehookError } from '../../../lambda/core/errors.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
 import { aKeeper } from '../../support/history/a-keeper.ts';
+import { noise } from '../../support/history/test-system.ts';
 
 const SEEDS = 12;
+
+/** Puts the requests to S3, and any that `request` wraps, in a seeded order. */
+function interleave(k: Awaited<ReturnType<typeof aKeeper>>, seed: number, crashAt: number) {
+  const race = { state: seed, requests: 0, isOn: true };
+  /** Lets a seeded number of other actors go first. A crash comes before or after the request, by the seed. */
+  async function request<T>(send: () => Promise<T>): Promise<T> {
+    race.state = (race.state * 48_271 + 11) % 2_147_483_647;
+    for (let turns = race.isOn ? race.state % 5 : 0; turns > 0; turns -= 1) await new Promise(setImmediate);
+    if (!race.isOn || ++race.requests !== crashAt) return send();
+    if (seed % 2 === 0) await send();
+    throw new OncehookError('QUEUE_UNAVAILABLE', 'crashed', { retryable: true });
+  }
+  const { get, put, list, delete: remove } = k.objects;
+  Object.assign(k.objects, {
+    get: (...args: Parameters<typeof get>) => request(() => get(...args)),
+    put: (...args: Parameters<typeof put>) => request(() => put(...args)),
+    list: (...args: Parameters<typeof list>) => request(() => list(...args)),
+    delete: (...args: Parameters<typeof remove>) => request(() => remove(...args)),
+  });
+  return { race, request };
+}
 
 /** @returns the violations, and whether there was a request to crash at. */
 async function explore(seed: number, crashAt: number, deletesFirst = false) {
@@ -19,22 +41,7 @@ async function explore(seed: number, crashAt: number, deletesFirst = false) {
 
   if (seed % 3 === 0) k.api.recover();
 
-  let [state, requests, isRacing] = [seed, 0, true];
-  /** Lets a seeded number of other actors go first. A crash comes before or after the request, by the seed. */
-  async function request<T>(send: () => Promise<T>): Promise<T> {
-    state = (state * 48_271 + 11) % 2_147_483_647;
-    for (let turns = isRacing ? state % 5 : 0; turns > 0; turns -= 1) await new Promise(setImmediate);
-    if (!isRacing || ++requests !== crashAt) return send();
-    if (seed % 2 === 0) await send();
-    throw new OncehookError('QUEUE_UNAVAILABLE', 'crashed', { retryable: true });
-  }
-  const { get, put, list, delete: remove } = k.objects;
-  Object.assign(k.objects, {
-    get: (...args: Parameters<typeof get>) => request(() => get(...args)),
-    put: (...args: Parameters<typeof put>) => request(() => put(...args)),
-    list: (...args: Parameters<typeof list>) => request(() => list(...args)),
-    delete: (...args: Parameters<typeof remove>) => request(() => remove(...args)),
-  });
+  const { race, request } = interleave(k, seed, crashAt);
   const outbox = await k.deployment.queue('outbox');
   const { send } = outbox;
   let consuming = Promise.resolve();
@@ -44,12 +51,12 @@ async function explore(seed: number, crashAt: number, deletesFirst = false) {
     await request(() => send(message));
     k.clock.advance(1000);
     consuming = consuming.then(k.consume).then(k.keep);
-    if (!isRacing || state % 2 === 0) await consuming;
+    if (!race.isOn || race.state % 2 === 0) await consuming;
   };
 
   await Promise.all([k.run('dlq redrive --all'), k.run('dlq redrive --id m1'), k.keep()]);
   await consuming;
-  isRacing = false;
+  race.isOn = false;
   await k.pass(6);
   k.api.recover();
   for (const _ of [1, 2]) await k.run('dlq redrive --all').then(() => k.pass(1));
@@ -62,7 +69,7 @@ async function explore(seed: number, crashAt: number, deletesFirst = false) {
     ...(k.api.mailed.length === 1 ? [] : [`mailed ${k.api.mailed.length} times`]),
   ];
   return {
-    hasCrashed: requests >= crashAt,
+    hasCrashed: race.requests >= crashAt,
     violations: violations.map((each) => `seed ${seed}, request ${crashAt}: ${each}`),
   };
 }
@@ -85,4 +92,38 @@ it('loses nothing and doubles nothing', async () => {
 
 it('finds a loss if an item is deleted before it is sent', async () => {
   expect(await exploreAll(1, true)).toContainEqual(expect.stringContaining('was lost'));
+});
+
+/** One operator discards an entry of a batch while another redrives the second entry, which shares its body. */
+async function exploreEntries(seed: number, crashAt: number) {
+  const k = await aKeeper({ isOff: true });
+  await k.deliverBatch([0, 1].map((n) => ({ id: `e${n}`, type: 'broken', text: noise(9000) })));
+  await k.workAll();
+  k.deploy('broken');
+  const { race, request } = interleave(k, seed, crashAt);
+  const [events, inbox] = [await k.deployment.queue('events'), await k.deployment.inbox()];
+  const [{ send }, { discard, noteRedrive }] = [events, inbox];
+  events.send = (message) => request(() => send(message));
+  inbox.discard = (...args) => request(() => discard(...args));
+  inbox.noteRedrive = (...args) => request(() => noteRedrive(...args));
+  k.deployment.inbox = async () => inbox;
+  const discarding = 'dlq discard --id e0 --reason unwanted --yes';
+
+  await Promise.allSettled([k.run(discarding), k.run('dlq redrive --id e1'), k.keep()]);
+  race.isOn = false;
+  await k.pass(6);
+  await k.run(discarding);
+  await k.review();
+  await k.passDays(40);
+  await k.run('dlq redrive --all').then(() => k.pass(1));
+
+  return { hasCrashed: race.requests >= crashAt, result: [await k.effects(), await k.json('dlq list')] };
+}
+
+it.each([1, 2, 3, 4])('applies only the redriven entry of a batch, and only once (seed %i)', async (seed) => {
+  for (let crashAt = 1; ; crashAt += 1) {
+    const { hasCrashed, result } = await exploreEntries(seed, crashAt);
+    expect(result, `request ${crashAt}`).toEqual([1, []]);
+    if (!hasCrashed) break;
+  }
 });
