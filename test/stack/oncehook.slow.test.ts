@@ -45,6 +45,7 @@ describe('the Oncehook construct', () => {
 
     template.hasResourceProperties('AWS::ApiGatewayV2::Route', { RouteKey: 'ANY /webhooks/repo' });
     expect(Object.keys(resourcesOfType(template, 'AWS::Lambda::Function')).toSorted()).toEqual([
+      expect.stringMatching(/^WebhooksKeeperFunction/),
       expect.stringMatching(/^WebhooksOutboxDispatchFunction/),
       expect.stringMatching(/^WebhooksOutboxSweepFunction/),
       expect.stringMatching(/^WebhooksReceiveFunction/),

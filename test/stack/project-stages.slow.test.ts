@@ -11,7 +11,7 @@ it('a new project sets every feature flag that the CDK recommends', () => {
 
 it.each([
   ['test', 0, 0],
-  ['live', 20, 5],
+  ['live', 22, 5],
 ])("a new project's %s stage retains %i resources, and has a window of 35 days", (stage, retained, protectedTables) => {
   const resources = synthesizeProject('examples/basic', { ...context, stage, alarmEmail: 'ops@example.com' });
 

@@ -22,7 +22,7 @@ const exported = {
 it("importing the guide's CSV files and then exporting gives its JSON file", async () => {
   const { readJson, importCsv, exportTo } = await openLedger('stripe-credits');
   const lists: Record<string, object[]> = {
-    payment_intents: [{ id: 'pi_1', amount: 1000 }],
+    payment_intents: [{ id: 'pi_1', amount: 1000, status: 'succeeded' }],
     refunds: [refund('re_1', 200).data.object],
   };
   vi.stubGlobal('fetch', async (url: string) =>

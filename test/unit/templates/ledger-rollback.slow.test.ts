@@ -65,7 +65,7 @@ function stubStripe(events: ReturnType<typeof eventsOf>): void {
     ];
     const objects = events.filter(({ type }) => type.startsWith(prefix)).map(({ data }) => data.object);
     const latest = [...new Map(objects.map((object) => [object.payment_intent + object.id, object])).values()];
-    const intents = latest.map(({ payment_intent: id, amount_total: amount }) => ({ id, amount }));
+    const intents = latest.map(({ payment_intent: id, amount_total: amount }) => ({ id, amount, status: 'succeeded' }));
     return Response.json({ data: prefix === 'checkout.' ? intents : latest, has_more: false });
   });
   onTestFinished(() => void vi.unstubAllGlobals());

@@ -7,7 +7,7 @@ import { withExpiry } from '../../../../../lambda/extensions/history/records/his
 import { TABLES } from '../../../../support/config.ts';
 import { aBadRelease, aLedger, credit, TENFOLD } from '../../../../support/history/a-bad-release.ts';
 
-const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
+const REPAIR = 'events repair tenfold --source ledger --release bad --accept-warnings --yes';
 const REPLAY = 'events replay --source ledger --release bad --reason again --yes';
 const GAP = 'Not checked: events from before history began';
 
