@@ -3,7 +3,8 @@ import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
-import { type NamedCall, stepHash } from '../../core/inbox/named-calls.ts';
+import type { NamedCall } from '../../core/inbox/inbox-row.ts';
+import { stepHash } from '../../core/inbox/named-calls.ts';
 import { describeRow } from './inbox-item.ts';
 
 const encodeCall = ({ step, at, isRefused, by }: NamedCall): string =>

@@ -1,5 +1,6 @@
 import { isError, withStackOf } from '../../core/failure.ts';
-import { rememberSecret, secretCache } from '../../core/secret-cache.ts';
+import { rememberSecret } from '../../core/remember-secret.ts';
+import { secretCache } from '../../core/secret-cache.ts';
 import { UserError } from '../../core/user-error.ts';
 import { userSecretVariable } from '../../environment.ts';
 import { createClient } from '../sdk-client.ts';

@@ -12,17 +12,7 @@ import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs } from '../time.ts';
 import type { ChangeName } from './change-name.ts';
 import { sha256Hex } from './inbox-key.ts';
-
-/** A step's call that may have acted under an `alsoOnce` name. */
-export interface NamedCall {
-  /** See {@link stepHash}. */
-  readonly step: string;
-  /** The inbox key of the event or message that made the call. */
-  readonly by: string;
-  readonly at: EpochMs;
-  /** Whether the step is one of the claim's `refusedSteps`. */
-  readonly isRefused: boolean;
-}
+import type { NamedCall } from './inbox-row.ts';
 
 /** What one attempt knows about the calls under its name. Its steps update it as they run. */
 export interface NamedCalls {
