@@ -1,7 +1,6 @@
 /** Deletes the keeper's copies of bodies at once, instead of leaving them to its daily cleanup. */
 
 import { bodyHashOf, type DeadLetter } from '../../lambda/keep/dead-letter.ts';
-import { lastPartOf } from '../../lambda/keep/parked-store.ts';
 import type { OperatorParked } from '../aws/deployment.ts';
 import type { Terminal } from '../base/ports.ts';
 import { printable, shellWord } from '../base/printable.ts';
@@ -25,10 +24,10 @@ export async function readBodyHashes(
 }
 
 /**
- * Deletes each copy of these bodies that no parked event refers to. Call it after the DLQs were seen empty. An entry that is
- * parked during the call can lose its copy, which the keeper's review then replaces.
+ * Deletes every copy that no parked event refers to, because nothing records which retries an item had once it is removed.
+ * An event that is parked during the call can lose its copy, which the keeper's review then replaces.
  *
- * @param hashes The bodies' hashes, or their prefixes in history.
+ * @param hashes The hashes of the erased events' bodies, or their prefixes in history.
  * @param hasBatch Whether a body may be that of a small batch, which is inside the dead letter of each entry.
  * @returns The keys of the parked events that still need one of the bodies.
  */
@@ -39,8 +38,8 @@ export async function eraseBodies(
 ): Promise<readonly string[]> {
   const prefixes = new Set(hashes.flatMap((hash) => hash?.slice(0, PREFIX_CHARACTERS) || []));
   const isErased = (hash = ''): boolean => prefixes.has(hash.slice(0, PREFIX_CHARACTERS));
-  if (prefixes.size === 0) return [];
-  const unused = new Set((await parked.listCopies()).filter((key) => isErased(lastPartOf(key))));
+  if (hashes.length === 0) return [];
+  const unused = new Set(await parked.listCopies());
   if (unused.size === 0 && !hasBatch) return [];
   const needing = new Set<string>();
   for await (const page of parked.loadObjects(await parked.list('events'))) {

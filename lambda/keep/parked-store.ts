@@ -15,7 +15,8 @@
  * - The keeper stores a dead letter twice. Both puts have one key and one message.
  * - A dead letter refers to a copy while the keeper deletes it as unused. A new dead letter uses today's copy, and only
  *   copies from before yesterday are deleted.
- * - A dead letter refers to today's copy while a discard deletes it as unused. The keeper's review copies the original again.
+ * - A dead letter refers to today's copy while a discard or erasure deletes it as unused. The keeper's review copies the
+ *   original again.
  * - A crash interrupts the deletion of an item. The oldest object goes first, so the same one still speaks for it.
  */
 
@@ -145,7 +146,7 @@ export function createParkedStore(objects: ObjectStore, bucket: string) {
 /** The prefix of a day's copies. Prefixes sort by day. */
 export const copiesOf = (at: EpochMs): string => `bodies/${toIso(at).slice(0, 10)}/`;
 
-export const lastPartOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+const lastPartOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
 function keyOf(deadLetter: DeadLetter): string {
   const { queue, identity, message } = deadLetter;
