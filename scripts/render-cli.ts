@@ -4,7 +4,7 @@ import { markGenerated } from './mark-generated.ts';
 const OPENING = `# CLI reference
 
 A command acts on the deployed stack that \`--stack\` names. If you omit \`--stack\`, it acts on the [local emulator](../guides/local-emulator.md).
-To choose between commands such as redrive, repair and replay, see [which command to use](../operations/failed-events.md#which-command-to-use).
+To choose between commands such as redrive, repair and replay, see [which command to use](glossary.md#which-command-to-use).
 `;
 
 /** The CLI reference, which holds the help of every command. */

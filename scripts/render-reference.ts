@@ -7,7 +7,7 @@ import { PUBLIC_MODULES } from './package-manifest.ts';
 import { renderCli } from './render-cli.ts';
 import { renderSettings } from './render-settings.ts';
 import { renderTags } from './render-tags.ts';
-import { renderTemplateReview, TEMPLATE_REVIEW } from './render-template-review.ts';
+import { CODE_REVIEW, renderCodeReview, renderTemplateReview, TEMPLATE_REVIEW } from './render-template-review.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
@@ -21,6 +21,7 @@ export async function renderReference(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/settings.md', renderSettings()],
     ['docs/reference/tags.md', markGenerated(renderTags())],
     [TEMPLATE_REVIEW, renderTemplateReview()],
+    [CODE_REVIEW, renderCodeReview()],
   ]);
 }
 
