@@ -36,3 +36,17 @@ it('is not sent again after a timeout, and the retry says that it may have been'
 
   expect(await retryAfter(timeout)).toEqual([0, expect.stringContaining('may have just forced it')]);
 });
+
+it('is sent by a retry after it was skipped for the redrive of another payload', async () => {
+  const k = await aKeeper();
+  k.api.fail(() => new Permanent('no such template'));
+  await k.payAs('ann', 'm1').then(k.consume);
+  const { attributes } = k.queues.messages(k.dlqs.outbox)[0] ?? expect.fail();
+  k.queues.put(k.dlqs.outbox, '{"to":"other"}', { ...attributes, reason: 'unconfirmed' });
+  const force = () => k.json('dlq redrive --because unconfirmed --process-unconfirmed --yes');
+  await k.run('dlq redrive --because permanent');
+  expect(await force()).toMatchObject([{ kind: 'again' }]);
+  await k.consume();
+
+  expect(await force()).toMatchObject([{ kind: 'redriven', forced: true }]);
+});

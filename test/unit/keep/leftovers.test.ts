@@ -1,5 +1,6 @@
 /** Parked work that is easy to overlook stays visible. */
 import { expect, it } from 'vitest';
+import { days } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
@@ -44,4 +45,39 @@ it('a parked webhook can be listed and discarded after deliverTo is removed', as
   expect([await exitCodeOf('redrive --all'), k.kept.size]).toEqual([1, 1]);
   expect([await exitCodeOf('discard --all --reason removed --yes'), k.kept.size]).toEqual([0, 0]);
   expect(await exitCodeOf('list')).toBe(1);
+});
+
+/** Replaces the row of `shop#e1` with a marker that has the same type and payload, and reserves the ID for another event. */
+async function replaceWithMarker(k: Awaited<ReturnType<typeof aKeeper>>): Promise<void> {
+  k.deploy('broken');
+  await k.deliver('e2', 'broken');
+  const rows = await k.stage.items('inbox');
+  const [own, other] = ['shop#e1', 'shop#e2'].map((key) => rows.find(({ id }) => id === key));
+  await k.stage.put('inbox', {
+    ...other,
+    id: 'shop#e1',
+    eventId: 'e1',
+    bodyHash: own?.['bodyHash'],
+    markerOf: 'shop#e2',
+  });
+}
+
+it("history's cleanup parks an event although its ID has a marker", async () => {
+  const k = await aKeeper();
+  await k.deliver('e1', 'broken');
+  for (const { id } of k.queues.messages(DEAD_LETTERS)) k.queues.delete(DEAD_LETTERS, id);
+  k.clock.advance(days(15));
+  await replaceWithMarker(k);
+
+  await k.cleanUp();
+
+  expect(k.parked()).toMatchObject([{ eventId: 'e1' }]);
+});
+
+it('the keeper does not take a marker for the row of a parked event', async () => {
+  const k = await aKeeper();
+  await k.deliver('e1', 'broken');
+  await replaceWithMarker(k);
+
+  expect(await k.review()).toMatchObject({ ParkedEvents: 1 });
 });

@@ -97,3 +97,25 @@ it('a complete erasure discards the row of a failed event whose handler was remo
   expect([code, k.kept.size, await k.json('events show shop e1')]).toMatchObject([0, 0, [{ status: 'discarded' }]]);
   expect(notes).not.toContain('Waiting up to two minutes');
 });
+
+it("history's cleanup sends no second dead letter for a record that was set aside", async () => {
+  const k = await aKeeper();
+  k.deploySources(shopWith({ paid: async () => {} }));
+  for (const type of ['refunded', 'paid']) await k.deliver('e1', type).then(() => k.workAll());
+
+  await k.passDays(15);
+
+  expect([k.kept.size, k.parked()]).toEqual([1, []]);
+});
+
+it('an event that takes the ID of one without a handler does not inherit its park', async () => {
+  const k = await aKeeper();
+  k.deploySources(shopWith({ paid: fail }));
+  await k.deliver('e1', 'refunded').then(() => k.workAll());
+
+  // Both arrive in one millisecond, so the failure is not newer than the park.
+  await k.sendSigned('shop', { body: JSON.stringify({ id: 'e1', type: 'paid' }) });
+
+  expect(await k.json('events list --status parked')).toMatchObject([{ type: 'refunded' }]);
+  expect((await k.services.history?.read('shop#e1'))?.parkReason).toBeUndefined();
+});
