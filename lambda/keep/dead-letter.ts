@@ -28,7 +28,12 @@ export type DeadLetter = {
   /** Why automatic attempts ended. It is `receives` if SQS dead-lettered the message, which then carries no reason. */
   readonly reason: string;
 } & (
-  | { readonly kind: 'event'; readonly envelope: Envelope }
+  | {
+      readonly kind: 'event';
+      readonly envelope: Envelope;
+      /** Whether a redrive has found that its source never gives two events one ID. */
+      readonly hasUniqueId?: boolean;
+    }
   | {
       readonly kind: 'outbox';
       readonly name: MessageName;

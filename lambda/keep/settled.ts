@@ -22,7 +22,7 @@ export function comparePayload(deadLetter: DeadLetter, row: InboxRow, now: Epoch
   const name = wait?.parked?.payloadName;
   if (itemIndex === 'all') return 'unknown';
   if (!types.map(storedType).includes(row.type)) return 'other';
-  if (name === ANY_PAYLOAD) return 'same';
+  if (name === ANY_PAYLOAD || deadLetter.hasUniqueId === true) return 'same';
   // The entries of a batch share its body, and two of them can have one ID.
   return itemIndex === undefined ? compare(bodyHashOf(deadLetter), row.bodyHash) : compare(name, row.entryHash);
 }

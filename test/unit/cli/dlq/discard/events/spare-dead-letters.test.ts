@@ -12,7 +12,7 @@ describe.each([false, true])('dlq discard of another payload that a redrive has 
       stack.putSpare(`{"other":${n}}`);
       stack.clock.advance(1000);
     }
-    expect((await stack.run('dlq redrive --all')).code).toBe(2);
+    expect(await stack.json('dlq redrive --all --max 1')).toMatchObject([{ kind: 'redriven' }]);
     return stack;
   }
 

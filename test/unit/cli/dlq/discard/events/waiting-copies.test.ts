@@ -52,7 +52,7 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
   ])('of a dead letter with %s a waiting redrive', async (_, isOther, applied) => {
     const stack = await aParkedEvent({ isOff });
     if (isOther) stack.putSpare('{"note":"resent"}');
-    await stack.run('dlq redrive --all');
+    await stack.run('dlq redrive --all --max 1');
     if (!isOther) stack.putSpare();
 
     const { code, notes } = await stack.run(DISCARD);
