@@ -69,6 +69,8 @@ export async function aKeeper(options?: Parameters<typeof aMailer>[0]) {
       await keep();
       for (const url of Object.values(dlqs))
         for (const { id } of queues.messages(url)) if (days(count) >= days(14)) queues.delete(url, id);
+      // A tenant's key has a dash, which the test system takes for a key of history's bucket.
+      for (const key of m.stored.keys()) if (count >= 30 && key.includes('/tenant-')) m.stored.delete(key);
       await m.passDays(count);
     },
   };

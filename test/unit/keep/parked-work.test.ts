@@ -37,6 +37,8 @@ describe('after 40 days without history', () => {
     await park(k).then(() => k.workAll());
     await k.passDays(40);
     k.deploy('broken');
+    // A new worker has no cached body.
+    k.setRelease('fixed');
 
     expect([k.stored.size, await k.json('dlq list')]).toMatchObject([0, [{ eventId: 'e1' }]]);
     expect([(await redrive(k)).code, await k.effects(), await k.json('dlq list')]).toEqual([0, 1, []]);
