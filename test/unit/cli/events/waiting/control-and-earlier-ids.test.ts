@@ -77,9 +77,11 @@ it.each(['retry', 'park'])(
     await h.stage.client.send(new PutItemCommand({ TableName: TABLES.inbox, Item }));
     await h.sendSigned('shop', { body });
 
+    const listed = await h.run('events list --status failed --source shop');
     const { code, printed, notes } = await h.run(`events ${command} --all --yes`);
 
     expect([code, printed.length]).toEqual([0, 1]);
     expect(notes).not.toContain('Skipping');
+    expect([listed.printed.length, listed.notes.includes('Not searched')]).toEqual([2, false]);
   },
 );
