@@ -87,7 +87,11 @@ export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promis
     // The alarms need the counts even while the inbox is unavailable.
     const countOf = (name: DlqName): number =>
       items.filter(({ queue }) => queue === name).length - deleted.filter((queue) => queue === name).length;
-    log.measure(queues.map((name) => ({ name: PARKED_METRICS[name], value: countOf(name) })));
+    // Webhooks stay parked after `deliverTo` and their alarm are removed, so they then count as outbox messages.
+    const orphans = queues.includes('deliveries') ? 0 : countOf('deliveries');
+    log.measure(
+      queues.map((name) => ({ name: PARKED_METRICS[name], value: countOf(name) + (name === 'outbox' ? orphans : 0) })),
+    );
   }
   if (now % days(1) < RUN_EVERY) await deleteUnusedCopies(store, now);
 }
