@@ -1,25 +1,49 @@
-/** Recognizes the row of another event with a dead letter's ID, which the dead letter's discard must leave alone. */
+/**
+ * Tells a dead letter's own inbox row and history record from those of another event with its ID. A discard, a redrive and
+ * an erasure must neither obey nor change the other event's. `isAnotherEvent` has the rule.
+ */
 
-import { type InboxRow, storedType } from '../../lambda/core/inbox/inbox-row.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { isAnotherEvent, traitsOf } from '../../lambda/core/inbox/shared-id.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
+import { precedesClaim } from '../../lambda/core/queue/wait-state.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
-import { type DeadLetter, NO_MESSAGE } from '../../lambda/keep/dead-letter.ts';
+import type { HistoryRecord } from '../../lambda/extensions/history/records/history-record.ts';
+import { readOwnRecord } from '../../lambda/extensions/history/records/shared-record.ts';
+import { bodyHashOf, type DeadLetter, NO_MESSAGE } from '../../lambda/keep/dead-letter.ts';
 import { comparePayload } from '../../lambda/keep/settled.ts';
+import type { OperatorHistory } from '../aws/operator-history.ts';
+
+type ParkedEvent = Extract<DeadLetter, { readonly kind: 'event' }>;
+
+const UNREAD: readonly string[] = ['unknown-source', 'body-gone', 'malformed', 'receives'] satisfies ParkReason[];
 
 /**
- * An event that is parked for one of these reasons has no claim, so another event can take its ID. After a claim, another
- * event moves to a second ID instead, and a row with other bytes belongs to a retry.
+ * Whether another event can have taken the ID. After a claim, that event moves to a second ID instead, and other bytes are
+ * those of a retry. An erasure builds a dead letter without a payload from the event's own record.
  */
-const UNCLAIMED: readonly string[] = ['no-handler', 'unknown-source', 'body-gone', 'malformed'] satisfies ParkReason[];
+const mayLackClaim = ({ reason, message }: ParkedEvent): boolean =>
+  message.messageId !== NO_MESSAGE.messageId && (precedesClaim(reason) || UNREAD.includes(reason));
 
 export function isRowOfOtherEvent(deadLetter: DeadLetter, row: InboxRow, now: EpochMs): boolean {
   if (deadLetter.kind !== 'event' || row.key !== deadLetter.identity) return false;
-  if (!deadLetter.types.map(storedType).includes(row.type)) return true;
-  // An erasure builds a dead letter without a payload from the event's record.
-  if (deadLetter.message.messageId === NO_MESSAGE.messageId) return false;
-  return (
-    UNCLAIMED.includes(deadLetter.reason) &&
-    row.fingerprint !== undefined &&
-    comparePayload(deadLetter, row, now) === 'other'
+  const own = { types: deadLetter.types, fingerprint: deadLetter.envelope.wait?.parked?.fingerprint };
+  return isAnotherEvent(
+    own,
+    traitsOf(row),
+    mayLackClaim(deadLetter) ? comparePayload(deadLetter, row, now) : 'unknown',
   );
+}
+
+/** Returns the record of the dead letter's event. If another event has the ID, its key has the second ID. */
+export function findRecord(history: OperatorHistory, deadLetter: ParkedEvent): Promise<HistoryRecord | undefined> {
+  const { identity, envelope } = deadLetter;
+  if (!mayLackClaim(deadLetter)) return history.read(identity);
+  return readOwnRecord(history.read, identity, envelope.wait?.parked?.fingerprint, ({ types, bodyHash, itemIndex }) => {
+    const own = bodyHashOf(deadLetter);
+    if (own === undefined || bodyHash === undefined) return 'unknown';
+    return own.startsWith(bodyHash) && itemIndex === envelope.itemIndex && types[0] === envelope.types[0]
+      ? 'same'
+      : 'other';
+  });
 }

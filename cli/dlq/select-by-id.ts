@@ -17,6 +17,7 @@ import { withoutBlankLines, withoutLineMarks } from '../base/pasted-text.ts';
 import { printable, shellWord } from '../base/printable.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
 import { splitKey } from '../records/event-summary.ts';
+import { refuseSecondEvent } from '../records/find-event.ts';
 import type { DlqScan } from './scan-parked.ts';
 import { type DlqFilter, listDeadLetters } from './select-messages.ts';
 
@@ -57,6 +58,8 @@ export async function findDeadLetters(
   const lacksTenant =
     splitSourceFilter(filter).tenant === undefined &&
     bare.some((deadLetter) => tenantOfKey(deadLetter.identity) !== undefined && !hasKey(deadLetter, id));
+  const [only] = identities.length === 1 && !lacksTenant ? bare : [];
+  if (only !== undefined) refuseSecondEvent(only.kind === 'outbox' ? eventOfMessage(only.name.id) : only.identity, id);
   if (identities.length <= 1 && !lacksTenant) return bare;
   const names = identities.slice(0, MAX_NAMED).map((identity) => printable(shellWord(identity)));
   const shown = [...names, ...(identities.length > MAX_NAMED ? ['…'] : [])].join(', ');

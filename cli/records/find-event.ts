@@ -2,6 +2,7 @@ import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { lacksDigest } from '../../lambda/core/inbox/shared-id.ts';
 import { splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -102,9 +103,18 @@ async function findOne(
   }
   const [key] = keys;
   if (key === undefined) return undefined;
+  if (keys.length > 1) throw severalMatches(keys.map((each) => each.slice(prefix.length)));
+  refuseSecondEvent(key, part);
   // Reread the row, because listings are eventually consistent.
-  if (keys.length === 1) return inbox.read(key);
-  throw severalMatches(keys.map((each) => each.slice(prefix.length)));
+  return inbox.read(key);
+}
+
+/** @throws UserError if the only match of a partial ID is a second event, because the operator may mean the first. */
+export function refuseSecondEvent(key: string, part: string): void {
+  if (!lacksDigest(key, part)) return;
+  throw new UserError(
+    `${printable(part)} matches only ${printable(shellWord(key))}, which may be a second event with that ID. If you mean this one, pass its full ID.`,
+  );
 }
 
 /** The error for an ID part that matches several events. */

@@ -67,11 +67,40 @@ const hasSameBytes = (event: InboundEvent, { entryHash, bodyHash }: InboxRow): b
 const awaitsProvider = ({ status, nextAttemptAt }: InboxRow): boolean =>
   status === 'claimed' || status === 'cleared' || (status === 'failed' && nextAttemptAt === undefined);
 
+/** What a dead letter, a history record and an inbox row each know about their event. */
+export interface EventTraits {
+  readonly types: readonly string[];
+  /** The digest of its fingerprint. */
+  readonly fingerprint?: string | undefined;
+}
+
+export const traitsOf = ({ type, fingerprint }: InboxRow): EventTraits => ({
+  types: [type],
+  fingerprint: fingerprint?.digest,
+});
+
+/**
+ * Whether something that has made no claim belongs to another event than what is `held` under its ID. A decision about
+ * one of them must then leave the other alone.
+ *
+ * @param payload The result of comparing their types and bytes.
+ */
+export function isAnotherEvent(own: EventTraits, held: EventTraits, payload?: 'same' | 'other' | 'unknown'): boolean {
+  if (payload === 'same') return false;
+  if (own.fingerprint !== undefined && held.fingerprint !== undefined) return own.fingerprint !== held.fingerprint;
+  const isOfType = own.types.map(storedType).includes(storedType(held.types[0] ?? ''));
+  return !isOfType || (held.fingerprint !== undefined && payload === 'other');
+}
+
 /** It is never hashed, however long it is, so that it always names the shared ID. */
 export const secondIdOf = (eventId: string, { digest }: Pick<Fingerprint, 'digest'>): string => `${eventId}|${digest}`;
 
 /** Removes what {@link secondIdOf} has added. A provider's own ID can end in the same way. */
 export const withoutDigest = (eventId: string): string => eventId.replace(/\|[0-9a-f]{16}$/, '');
+
+/** Whether `part` of an ID also names the first event, and so must not select this second one. */
+export const lacksDigest = (eventId: string, part: string): boolean =>
+  !part.includes(eventId.slice(withoutDigest(eventId).length + 1));
 
 /** How a doubtful second event lists the shared ID among its earlier IDs, which makes the worker of any release park it. */
 export const asCollision = (eventId: string, idRule: number): EarlierId => ({

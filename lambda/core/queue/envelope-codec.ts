@@ -134,7 +134,12 @@ function encodeWaitState(wait: WaitState): Fields {
     },
     limitKey: { tenant: wait.limitKey },
     force: wait.force ? { force: true } : {},
-    parked: { reason: parked?.reason, lastError: parked?.lastError, payloadName: parked?.payloadName },
+    parked: {
+      reason: parked?.reason,
+      lastError: parked?.lastError,
+      payloadName: parked?.payloadName,
+      fingerprint: parked?.fingerprint,
+    },
   };
   return Object.assign({}, ...Object.values(stored));
 }
@@ -228,9 +233,11 @@ function parkedIn(fields: Fields): Parked | undefined {
     return { name: textIn(error, 'name'), message: textIn(error, 'message') };
   });
   const payloadName = optional(fields, 'payloadName', textIn);
+  const fingerprint = optional(fields, 'fingerprint', textIn);
   return {
     reason: textIn(fields, 'reason') as ParkReason,
     lastError,
     ...(payloadName !== undefined && { payloadName }),
+    ...(fingerprint !== undefined && { fingerprint }),
   };
 }

@@ -4,12 +4,14 @@
  */
 
 import type { DeadLetters } from '../../adapters/sqs/events-queue.ts';
-import { type InboxRow, isFinished, storedType } from '../../core/inbox/inbox-row.ts';
+import { type InboxRow, isFinished } from '../../core/inbox/inbox-row.ts';
+import { withoutDigest } from '../../core/inbox/shared-id.ts';
 import { once } from '../../core/once.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type Envelope, toDeadLetter } from '../../core/queue/envelope.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { isDeadLettered, withExpiry } from './records/history-record.ts';
+import { isRowOfAnother } from './records/shared-record.ts';
 
 export interface AdoptDeps {
   readonly table: Pick<HistoryTable, 'read' | 'save'>;
@@ -31,22 +33,20 @@ export function createAdopt({ table, readRow, load, listParked, deadLetters, clo
     if ((await list())(key)) return;
     const [record, now] = [await table.read(key), clock.now()];
     if (record === undefined || !isDeadLettered(record, now)) return;
-    // The dead letter of such a record is listed under its first ID.
-    if (record.isAside === true && record.state === 'parked') return;
-    const found = await readRow(record.rowKey ?? key);
+    // An event whose record was set aside is listed, and can claim a row, under its first ID.
+    const found = await readRow(record.isAside === true ? withoutDigest(key) : (record.rowKey ?? key));
     // A marker, or the row of another event with this ID, says nothing about this event.
-    const isOwn =
-      found !== undefined && found.markerOf === undefined && record.types.map(storedType).includes(found.type);
-    const row = isOwn ? found : undefined;
+    const row = found && found.markerOf === undefined && !isRowOfAnother(record, found) ? found : undefined;
     // A crash can leave the record unfinished, and so without an expiry time.
     if (row !== undefined && isFinished(row)) await table.save(withExpiry({ ...record, state: 'finished' }, now));
     else if (row?.discard?.isCurrent === true && (record.changedAt ?? 0) <= row.discard.at) {
       const { at, by, reason } = row.discard;
       await table.save(withExpiry({ ...record, state: 'discarded', discarded: { at, by, reason } }, now));
-    } else {
+    } else if (record.isAside !== true || record.state !== 'parked') {
       const envelope = await load(key);
-      const { parkReason = 'receives', failures } = record;
-      if (envelope !== undefined) await deadLetters.send(toDeadLetter(envelope, parkReason, failures?.at(-1)?.error));
+      const { parkReason = 'receives', failures, fingerprint } = record;
+      if (envelope !== undefined)
+        await deadLetters.send(toDeadLetter(envelope, parkReason, failures?.at(-1)?.error, undefined, fingerprint));
     }
   };
 }

@@ -10,6 +10,7 @@ import { days } from '../../core/time.ts';
 import { recordsUnderEarlierIds } from '../../upgrade/history.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { isDiscardedDelivery, TOMBSTONE_DAYS } from './records/history-record.ts';
+import { isOfAnother, readOwnRecord } from './records/shared-record.ts';
 
 interface DiscardDeps {
   readonly table: Pick<HistoryTable, 'read'>;
@@ -42,15 +43,17 @@ export async function omitDiscarded(
 export async function isErased(
   table: DiscardDeps['table'],
   { source, eventId, receivedAt }: Envelope,
+  fingerprint: string | undefined,
 ): Promise<boolean> {
-  const record = await table.read(inboxKey(source, eventId)).catch(() => undefined);
+  const record = await readOwnRecord(table.read, inboxKey(source, eventId), fingerprint).catch(() => undefined);
   return record?.erased !== undefined && isDiscardedDelivery(record, receivedAt);
 }
 
 async function isDiscarded({ table, inbox, clock }: DiscardDeps, entry: InboundEvent): Promise<boolean> {
   const { key, receivedAt } = entry;
   const record = await table.read(key);
-  if (record !== undefined) return isDiscardedDelivery(record, receivedAt);
+  if (record !== undefined)
+    return isDiscardedDelivery(record, receivedAt) && !isOfAnother(record, { fingerprint: entry.fingerprint?.digest });
 
   for await (const earlier of recordsUnderEarlierIds((earlierKey) => table.read(earlierKey), entry)) {
     if (isDiscardedDelivery(earlier, receivedAt)) return true;

@@ -11,6 +11,7 @@ import { OncehookError } from '../../core/errors.ts';
 import { secondIdOf } from '../../core/inbox/shared-id.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
+import { precedesClaim } from '../../core/queue/wait-state.ts';
 import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { StoredPayload } from './adapters/history-item.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
@@ -33,7 +34,7 @@ export async function exchange(
   previous: HistoryRecord,
   next: HistoryRecord,
 ): Promise<HistoryRecord> {
-  if (previous.state === 'ignored' || isParkedWithoutHandler(previous) || previous.erased !== undefined)
+  if (previous.state === 'ignored' || isParkedUnclaimed(previous) || previous.erased !== undefined)
     await setAside(deps, previous);
   const now = deps.clock.now();
   const own = next.fingerprint && (await deps.table.read(secondIdOf(next.key, { digest: next.fingerprint })));
@@ -45,14 +46,15 @@ export async function exchange(
   }
   // A changed retry can take over the row of an event that was claimed, and then has that event's data.
   const mayBeRetry = previous.state === 'accepted' && previous.types[0] === next.types[0];
-  // The other event's park says nothing about this one, which would otherwise be set aside in turn.
-  const unparked = isParkedWithoutHandler(next) && ({ state: 'accepted', parkReason: undefined } as const);
+  // The other event's park or discard says nothing about this one, which would otherwise be set aside in turn.
+  const unparked =
+    isParkedUnclaimed(next) && ({ state: 'accepted', parkReason: undefined, discarded: undefined } as const);
   return withExpiry({ ...next, ...unparked, erased: aside?.erased ?? (mayBeRetry ? previous.erased : undefined) }, now);
 }
 
-/** Such an event has made no claim. Its dead letter keeps the first ID. */
-export const isParkedWithoutHandler = ({ state, parkReason }: HistoryRecord): boolean =>
-  state === 'parked' && parkReason === 'no-handler';
+/** Whether it was parked without a claim, and perhaps discarded since. Its dead letter keeps the first ID. */
+export const isParkedUnclaimed = ({ state, parkReason }: Pick<HistoryRecord, 'state' | 'parkReason'>): boolean =>
+  (state === 'parked' || state === 'discarded') && precedesClaim(parkReason);
 
 async function setAside(deps: SetAsideDeps, record: HistoryRecord): Promise<void> {
   if (record.fingerprint === undefined) return;

@@ -139,7 +139,7 @@ it('a complete erasure discards an event whose row has an earlier ID', async () 
   h.deployFailing('new');
   await h.sendSigned('shop', { body });
 
-  const { code } = await h.run('events erase --tag cus_7 --complete --reason request --yes');
+  const { code } = await h.run('events erase --source shop --tag cus_7 --complete --reason request --yes');
   h.deploy('new');
   h.clock.advance(hours(1));
   await h.workAll();

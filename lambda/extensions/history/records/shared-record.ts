@@ -3,15 +3,41 @@
  *
  * Either can reach history before the inbox has decided which of them keeps the ID. Until then, the record describes the
  * one that created it. The holder of the row then takes the record, and the other event gets its own under its second ID.
- * An ignored event makes no claim, so `../set-aside.ts` keeps its record.
+ * `../set-aside.ts` keeps the record of an event that is ignored, or parked without a claim.
  */
 import type { Holder } from '../../../core/event.ts';
+import type { InboxRow } from '../../../core/inbox/inbox-row.ts';
+import { type EventTraits, isAnotherEvent, secondIdOf, traitsOf } from '../../../core/inbox/shared-id.ts';
+import { DEFAULT_TYPE } from '../../../providers/engine/generic-options.ts';
 import type { HistoryChange } from './history-change.ts';
 import { type HistoryRecord, withExpiry } from './history-record.ts';
 
 /** Whether the record describes another event than the change does. */
-export const isOfAnother = (record: HistoryRecord, { fingerprint }: HistoryChange): boolean =>
-  fingerprint !== undefined && record.fingerprint !== undefined && fingerprint !== record.fingerprint;
+export const isOfAnother = (record: HistoryRecord, { fingerprint }: Pick<EventTraits, 'fingerprint'>): boolean =>
+  isAnotherEvent({ types: record.types, fingerprint }, record);
+
+/** The same for an inbox row. A record keeps the default type after its event was resent with the right one. */
+export const isRowOfAnother = (record: HistoryRecord, row: InboxRow): boolean =>
+  record.types[0] === DEFAULT_TYPE ? isOfAnother(record, traitsOf(row)) : isAnotherEvent(record, traitsOf(row));
+
+/**
+ * Reads the record of an event that may have made no claim, under its first or its second ID.
+ *
+ * @param compare Compares the event's type and bytes with those of a record.
+ */
+export async function readOwnRecord(
+  read: (key: string) => Promise<HistoryRecord | undefined>,
+  key: string,
+  fingerprint: string | undefined,
+  compare?: (record: HistoryRecord) => 'same' | 'other' | 'unknown',
+): Promise<HistoryRecord | undefined> {
+  const first = await read(key);
+  const isElsewhere = fingerprint !== undefined && first?.fingerprint !== fingerprint;
+  const second = isElsewhere ? await read(secondIdOf(key, { digest: fingerprint })) : undefined;
+  if (second !== undefined && second.isMoved !== true) return second;
+  // A record without a fingerprint takes the changes of every event with its ID.
+  return first && !isAnotherEvent({ types: first.types, fingerprint }, first, compare?.(first)) ? first : undefined;
+}
 
 /** Gives the record to another event. It keeps nothing by which a search or an erasure would find the previous one. */
 export const handOver = (
