@@ -1,4 +1,4 @@
-/** Deletes the keeper's copies of bodies at once, instead of leaving them to its daily cleanup. */
+/** Deletes the keeper's copies of bodies at once, instead of leaving them to its hourly cleanup. */
 
 import { bodyHashOf, type DeadLetter } from '../../lambda/keep/dead-letter.ts';
 import type { OperatorParked } from '../aws/deployment.ts';

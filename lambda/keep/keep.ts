@@ -2,7 +2,7 @@
  * The keeper moves each dead letter to the bucket of parked work, where it does not expire. It runs no code of the user's.
  *
  * A dead letter is acknowledged only after its body's copy and then its object are stored. A crash before that leaves it in
- * its DLQ, and at worst an unused copy, which the daily cleanup deletes.
+ * its DLQ, and at worst an unused copy, which the hourly cleanup deletes.
  */
 
 import type { ReadRecords } from '../adapters/dynamodb/read-records.ts';
@@ -12,7 +12,7 @@ import { isOncehookError } from '../core/errors.ts';
 import type { Clock } from '../core/ports.ts';
 import { isStored } from '../core/queue/envelope.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
-import { days, type EpochMs, plus, seconds } from '../core/time.ts';
+import { days, type EpochMs, hours, plus, seconds } from '../core/time.ts';
 import type { BatchResponse } from '../work/process-batch.ts';
 import { type DeadLetter, DLQ_NAMES, type DlqName, readDeadLetter } from './dead-letter.ts';
 import { copiesOf, type ParkedItem, type ParkedStore } from './parked-store.ts';
@@ -61,8 +61,8 @@ const RUN_EVERY = seconds(60);
 export const EXAMINED_PER_RUN = 100;
 
 /**
- * The run of each minute: deletes settled items, replaces missing copies, and reports how many items are left. A day's first
- * run also deletes unused copies.
+ * The run of each minute: deletes settled items, replaces missing copies, and reports how many items are left. An hour's
+ * first run also deletes unused copies, so a run that fails or is late delays that by only an hour.
  */
 export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promise<void> {
   const { store, readRows, clock, log } = deps;
@@ -93,7 +93,7 @@ export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promis
       queues.map((name) => ({ name: PARKED_METRICS[name], value: countOf(name) + (name === 'outbox' ? orphans : 0) })),
     );
   }
-  if (now % days(1) < RUN_EVERY) await deleteUnusedCopies(store, now);
+  if (now % hours(1) < RUN_EVERY) await deleteUnusedCopies(store, now);
 }
 
 /** The items whose turn it is. An outbound webhook has no inbox row, so nothing settles it. */

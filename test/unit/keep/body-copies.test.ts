@@ -1,5 +1,6 @@
 /** A discard or erasure deletes every copy of its event's bodies, and costs no other event its body. */
 import { expect, it } from 'vitest';
+import { days, hours } from '../../../lambda/core/time.ts';
 import { aKeeper } from '../../support/history/a-keeper.ts';
 import { noise } from '../../support/history/test-system.ts';
 
@@ -110,4 +111,15 @@ it('the keeper replaces a copy that a discard deleted before its dead letter was
   await k.passDays(40);
 
   expect((await k.run('dlq show e2 --body')).body).toContain('"e2"');
+});
+
+it("the keeper deletes unused copies although it has missed the day's first run", async () => {
+  const k = await parkRetries(true);
+  k.deploy('broken');
+  await redrive(k);
+  k.clock.advance(days(2) - (k.clock.now() % days(1)) + hours(1));
+
+  await k.review();
+
+  expect([...k.kept.keys()]).toEqual([]);
 });

@@ -222,7 +222,7 @@ describe('the copy of a body', () => {
     expect([(await k.run('dlq discard --id e1 --reason request --yes')).code, k.kept.size]).toEqual([0, 0]);
   });
 
-  it("is deleted by a day's first run if it is unused and older than yesterday", async () => {
+  it('is deleted by the keeper if it is unused and older than yesterday', async () => {
     const k = await aKeeper();
     for (const id of ['used', 'unused']) await k.deliver(id, 'broken', LARGE);
     k.deploy('broken');
