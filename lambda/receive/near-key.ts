@@ -15,14 +15,18 @@ function spell(text: string): Spelling {
   return { text, characters: plain.match(/[\p{L}\p{M}\p{N}]/gu) ?? [], numbers: String(plain.match(/\p{N}+/gu)) };
 }
 
-/** Whether the two are equal, or one has a letter more. */
+/** Whether the two are equal, one has a letter more, or two neighboring letters are swapped. */
 function isNear(a: Spelling, b: Spelling): boolean {
   if (a.characters.length > b.characters.length) return isNear(b, a);
   const [short, long] = [a.characters, b.characters];
   const extra = long.length - short.length;
   if (extra > 1 || short.length === 0 || a.numbers !== b.numbers) return false;
   const first = short.findIndex((character, n) => character !== long[n]);
-  return first < 0 || short.every((character, n) => n < first || character === long[n + extra]);
+  if (first < 0) return true;
+  const isSwapped = short[first] === long[first + 1] && short[first + 1] === long[first];
+  if (extra === 0 && !isSwapped) return false;
+  const rest = extra === 0 ? first + 2 : first;
+  return short.every((character, n) => n < rest || character === long[n + extra]);
 }
 
 /** Every ignored event is compared with the keys, so each source's are prepared once. */
