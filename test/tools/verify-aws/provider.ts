@@ -7,6 +7,8 @@ import type { Waits } from './waits.ts';
 
 export interface TestEvent extends Credit {
   readonly id: string;
+  /** In Unix seconds. The inbox row of an event without a time would never expire. */
+  readonly created: number;
   /** Selects the handler. */
   readonly type: 'credit' | 'kill' | 'timeout' | 'hang' | 'park' | 'emit' | 'publish';
   /** The signature then covers the compressed bytes. */
@@ -40,6 +42,7 @@ export const newSecret = (): string => `whsec_${randomBytes(24).toString('hex')}
 
 export const newEvent = (type: TestEvent['type'], account: string, amount = 100): TestEvent => ({
   id: `evt_${randomBytes(8).toString('hex')}`,
+  created: Math.floor(Date.now() / 1000),
   type,
   account,
   amount,
