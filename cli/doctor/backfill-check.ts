@@ -41,7 +41,8 @@ export async function checkBackfill(check: string, given: EventServices): Promis
     ok(`ignored types of ${source}`, `${plural(types.length, 'event')} in history (${countEach(types)})${scope}`),
   );
   if (sources === undefined) return [...listed, skip(check, 'not checked: the deployed handlers are unknown')];
-  if (eligible.size === 0) return [...listed, ok(check, `no ignored event can be backfilled${scope}`)];
+  if (eligible.size === 0)
+    return [...listed, ok(check, `no ignored event both has a handler now and is recent enough${scope}`)];
   const warnings = [...eligible].map(([source, types]) => {
     const what = `${plural(types.length, 'ignored event')} (${countEach(types)})${scope}`;
     const advice = `Unless you made their changes in another way, run: ${suggest(`events backfill --source ${source}`)}`;

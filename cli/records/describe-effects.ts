@@ -22,7 +22,7 @@ export function explainMissing(
   if (payload === 'erased') return 'Erased by an operator.';
   if (isForwarded) return 'Not recorded, because the event was forwarded to your application.';
   if (isPublished) return 'Not recorded, because the event was published. Its result names the targets.';
-  return 'Not recorded. This needs history: { effects: true }, and a function that keeps running after the commit.';
+  return 'Not recorded. Either history: { effects: true } was not set, or the function stopped just after the commit.';
 }
 
 /**

@@ -102,7 +102,7 @@ describe('oncehook send', () => {
   it.each(['1', '2'])('says that the handler may have failed if an inline source queues %s', async (times) => {
     const { notes } = await send(stripe(), ['invoice.paid', '--times', times, '--id', 'evt_1'], 'queued');
 
-    expect(notes).toMatch(/because the handler failed.*npx oncehook inbox show shop evt_1/);
+    expect(notes).toMatch(/Its handler failed.*npx oncehook inbox show shop evt_1/);
     expect(notes).not.toContain('queues every delivery');
   });
 
