@@ -1,5 +1,5 @@
 /** Explains a source that reads the event's type from the wrong place, and so ignores every event. */
-import { DEFAULT_TYPE } from '../../lambda/providers/engine/generic-options.ts';
+import { DEFAULT_TYPE } from '../../lambda/core/event.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 
 /**

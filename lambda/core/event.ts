@@ -114,3 +114,6 @@ export interface EarlierId {
    */
   readonly shared?: 'collision' | 'delivery' | undefined;
 }
+
+/** The type of an event whose preset finds none. */
+export const DEFAULT_TYPE = 'event';

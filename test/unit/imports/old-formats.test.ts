@@ -35,6 +35,7 @@ const EXCEPTIONS = {
     'lambda/providers/engine/preset.ts',
   ],
   'says why a value must stay the same or be accepted, and converts nothing': [
+    'cli/dlq/redrive.ts',
     'lambda/extensions/postgres/handler/guards.ts',
     'lambda/providers/engine/meta-entries.ts',
     'lambda/providers/engine/other-times.ts',

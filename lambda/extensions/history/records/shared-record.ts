@@ -5,10 +5,9 @@
  * one that created it. The holder of the row then takes the record, and the other event gets its own under its second ID.
  * `../set-aside.ts` keeps the record of an event that is ignored, or parked without a claim.
  */
-import type { Holder } from '../../../core/event.ts';
+import { DEFAULT_TYPE, type Holder } from '../../../core/event.ts';
 import type { InboxRow } from '../../../core/inbox/inbox-row.ts';
 import { type EventTraits, isAnotherEvent, secondIdOf, traitsOf } from '../../../core/inbox/shared-id.ts';
-import { DEFAULT_TYPE } from '../../../providers/engine/generic-options.ts';
 import type { HistoryChange } from './history-change.ts';
 import { type HistoryRecord, withExpiry } from './history-record.ts';
 
