@@ -17,6 +17,12 @@ export async function aSharedId() {
   /** The numbers of the events that `ok` has handled. */
   const seen: unknown[] = [];
   const ok: Handler = async ({ body }) => void seen.push(Object(body).n);
+  /** Adds an event that SQS has moved to the DLQ, so that nothing says whether it made a claim. */
+  function moveBodyToDlq(text: string): void {
+    const body = { kind: 'inline', bytes: Buffer.from(text) } as const;
+    const event = { source: 'shop', eventId: 'e1', types: ['paid'], receivedAt: k.clock.now(), headers: {} } as const;
+    k.queues.put(k.dlqs.events, encodeEnvelope({ ...event, occurredAt: undefined, body }));
+  }
   return {
     ...k,
     seen,
@@ -26,12 +32,8 @@ export async function aSharedId() {
       k.deploySources(defineSources({ shop: { provider: hmac(options as never), on, tags } })),
     send: (n: number, more: object = {}, type = 'paid') =>
       k.deliver('e1', type, { n, ...more }).then(() => k.workAll()),
-    /** Adds an event that SQS has moved to the DLQ, so that nothing says whether it made a claim. */
-    moveToDlq(n: number): void {
-      const body = { kind: 'inline', bytes: Buffer.from(JSON.stringify({ id: 'e1', type: 'paid', n })) } as const;
-      const event = { source: 'shop', eventId: 'e1', types: ['paid'], receivedAt: k.clock.now(), headers: {} } as const;
-      k.queues.put(k.dlqs.events, encodeEnvelope({ ...event, occurredAt: undefined, body }));
-    },
+    moveBodyToDlq,
+    moveToDlq: (n: number) => moveBodyToDlq(JSON.stringify({ id: 'e1', type: 'paid', n })),
     parked: () => k.json('dlq list'),
     /** Redrives everything, and lets the worker finish. */
     async redrive(flags = '') {

@@ -58,6 +58,31 @@ it('an erasure names, and does not delete, another payload that SQS has moved un
   expect([code, notes, (await k.parked()).length]).toEqual([2, expect.stringContaining('shares its ID'), 1]);
 });
 
+it('a repeated erasure still leaves that payload, although history no longer has the hash of the erased one', async () => {
+  const k = await aSharedId();
+  k.handle({ paid: k.ok });
+  await k.send(2);
+  k.moveToDlq(1);
+  await k.run(erase('shop e1'));
+
+  const { code, notes } = await k.run(erase('shop e1'));
+
+  expect([code, notes, (await k.parked()).length]).toEqual([2, expect.stringContaining('shares its ID'), 1]);
+});
+
+it("a repeated erasure deletes the erased event's own payload, which SQS has moved since", async () => {
+  const k = await aSharedId();
+  k.handle({ paid: k.ok });
+  await k.send(1);
+  const { body } = await k.run('events show shop e1 --body');
+  await k.run(erase('shop e1'));
+  k.moveBodyToDlq(body);
+
+  const { code } = await k.run(erase('shop e1'));
+
+  expect([code, [...k.kept.keys()]]).toEqual([0, []]);
+});
+
 describe('a parked message', () => {
   async function parkedFor(days: number) {
     const k = await aKeeper();
