@@ -1,5 +1,6 @@
 /** A redrive or a discard of one event neither obeys nor changes what belongs to another event with its ID. */
 import { describe, expect, it } from 'vitest';
+import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { aSharedId, broken, DATED, down } from '../../support/history/a-shared-id.ts';
 
 const DISCARD = 'dlq discard --reason test --yes';
@@ -45,6 +46,28 @@ describe('an expired event that may be a changed retry', () => {
 
     expect([k.seen.length, (await k.parked()).length]).toEqual([1, 1]);
   });
+});
+
+it("--process-expired parks an event that may be a retry of one under an earlier release's ID", async () => {
+  const k = await aSharedId();
+  k.handle({ paid: broken });
+  await k.send(1);
+  const body = { kind: 'inline', bytes: Buffer.from(JSON.stringify({ id: 'new', type: 'paid', n: 2 })) } as const;
+  const ids = {
+    eventId: 'new',
+    idRule: 9,
+    earlierIds: [{ eventId: 'e1', idRule: 8, onOtherBody: 'ambiguous' }],
+  } as const;
+  const event = { source: 'shop', types: ['paid'], receivedAt: k.clock.now(), headers: {} } as const;
+  k.queues.put(k.dlqs.events, encodeEnvelope({ ...event, ...ids, occurredAt: undefined, body }));
+  await k.passDays(20);
+  k.handle({ paid: k.ok });
+
+  await k.redrive('--process-expired');
+  expect([k.seen, await k.parked()]).toMatchObject([[1], [{ reason: 'ambiguous-id' }]]);
+  await k.redrive('--process-ambiguous');
+
+  expect([k.seen, await k.parked()]).toEqual([[1, 2], []]);
 });
 
 describe('the ID of a first event that is no longer parked', () => {
