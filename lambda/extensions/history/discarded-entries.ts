@@ -10,7 +10,7 @@ import { days } from '../../core/time.ts';
 import { recordsUnderEarlierIds } from '../../upgrade/history.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { isDiscardedDelivery, TOMBSTONE_DAYS } from './records/history-record.ts';
-import { isOfAnother, readOwnRecord } from './records/shared-record.ts';
+import { readOwnRecord } from './records/shared-record.ts';
 
 interface DiscardDeps {
   readonly table: Pick<HistoryTable, 'read'>;
@@ -51,9 +51,12 @@ export async function isErased(
 
 async function isDiscarded({ table, inbox, clock }: DiscardDeps, entry: InboundEvent): Promise<boolean> {
   const { key, receivedAt } = entry;
-  const record = await table.read(key);
-  if (record !== undefined)
-    return isDiscardedDelivery(record, receivedAt) && !isOfAnother(record, { fingerprint: entry.fingerprint?.digest });
+  const first = await table.read(key);
+  const read = async (each: string) => (each === key ? first : table.read(each));
+  const record = await readOwnRecord(read, key, entry.fingerprint?.digest);
+  if (record !== undefined) return isDiscardedDelivery(record, receivedAt);
+  // The record and the row are those of another event with this ID.
+  if (first !== undefined) return false;
 
   for await (const earlier of recordsUnderEarlierIds((earlierKey) => table.read(earlierKey), entry)) {
     if (isDiscardedDelivery(earlier, receivedAt)) return true;

@@ -1,6 +1,8 @@
 /** A redrive or a discard of one event neither obeys nor changes what belongs to another event with its ID. */
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
+import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
+import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aSharedId, broken, DATED, down } from '../../support/history/a-shared-id.ts';
 
 const DISCARD = 'dlq discard --reason test --yes';
@@ -68,6 +70,31 @@ it("--process-expired parks an event that may be a retry of one under an earlier
   await k.redrive('--process-ambiguous');
 
   expect([k.seen, await k.parked()]).toEqual([[1, 2], []]);
+});
+
+describe('a redriven batch whose entry shares its ID with another event', () => {
+  /** The second delivery also has an entry without a type, which parks it as a whole. */
+  async function afterDiscardOf(type: string) {
+    const k = await aSharedId();
+    const handle = (on: Record<string, Handler>) =>
+      k.deploySources(defineSources({ batch: { provider: hmac({ ...SHOP, batch: '$' } as never), on } }));
+    handle({ Refunded: k.ok, Paid: k.ok });
+    await k.deliverBatch([{ id: 'e1', type: 'refunded', n: 1 }]).then(() => k.workAll());
+    await k.deliverBatch([{ id: 'e1', type: 'paid', n: 2 }, { id: 'e9' }]).then(() => k.workAll());
+    await k.run(`${DISCARD} --all --type ${type}`);
+    handle({ refunded: k.ok, paid: k.ok });
+    const { eventId } = (await k.parked()).find(({ itemIndex }: { itemIndex: unknown }) => itemIndex === 'all');
+    await k.run(`dlq redrive --id ${eventId}`).then(() => k.pass(2));
+    return k.seen;
+  }
+
+  it('keeps the entry if the other event was discarded', async () => {
+    expect(await afterDiscardOf('refunded')).toEqual([2]);
+  });
+
+  it('omits the entry if it was discarded itself', async () => {
+    expect(await afterDiscardOf('paid')).toEqual([]);
+  });
 });
 
 describe('the ID of a first event that is no longer parked', () => {
