@@ -4,7 +4,7 @@
  */
 
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
-import { isAnotherEvent, traitsOf } from '../../lambda/core/inbox/shared-id.ts';
+import { type EventTraits, isAnotherEvent, traitsOf } from '../../lambda/core/inbox/shared-id.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { precedesClaim } from '../../lambda/core/queue/wait-state.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
@@ -25,11 +25,19 @@ const UNREAD: readonly string[] = ['unknown-source', 'body-gone', 'malformed', '
 const mayLackClaim = ({ reason, message }: ParkedEvent): boolean =>
   message.messageId !== NO_MESSAGE.messageId && (precedesClaim(reason) || UNREAD.includes(reason));
 
+const ownTraits = ({ types, envelope }: ParkedEvent): EventTraits => ({
+  types,
+  fingerprint: envelope.wait?.parked?.fingerprint,
+});
+
+/** Like {@link isRowOfOtherEvent}, but other bytes alone do not count, because they may be those of a retry. */
+export const isCertainlyOfOther = (deadLetter: ParkedEvent, row: InboxRow): boolean =>
+  isAnotherEvent(ownTraits(deadLetter), traitsOf(row));
+
 export function isRowOfOtherEvent(deadLetter: DeadLetter, row: InboxRow, now: EpochMs): boolean {
   if (deadLetter.kind !== 'event' || row.key !== deadLetter.identity) return false;
-  const own = { types: deadLetter.types, fingerprint: deadLetter.envelope.wait?.parked?.fingerprint };
   return isAnotherEvent(
-    own,
+    ownTraits(deadLetter),
     traitsOf(row),
     mayLackClaim(deadLetter) ? comparePayload(deadLetter, row, now) : 'unknown',
   );

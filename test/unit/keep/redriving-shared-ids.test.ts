@@ -139,6 +139,23 @@ describe('the ID of a first event that is no longer parked', () => {
   });
 });
 
+it('a redrive of everything skips a reformatted retry of an event that an operator has parked', async () => {
+  const k = await aSharedId();
+  k.handle({ paid: down });
+  await k.deliver('e1', 'paid', { n: 1 });
+  const { body } = await k.run('events show shop e1 --body');
+  await k.run('events park shop e1 --reason fraud --yes');
+  await k.pass(5);
+  k.moveBodyToDlq(`${body} `);
+  k.handle({ paid: k.ok });
+
+  await k.redrive();
+  expect(k.seen).toEqual([]);
+  await k.run('dlq redrive --id shop#e1').then(() => k.pass(2));
+
+  expect(k.seen).toEqual([1]);
+});
+
 describe('a discard', () => {
   it("of an ID's holder does not block the redrive of another event", async () => {
     const k = await aSharedId();
