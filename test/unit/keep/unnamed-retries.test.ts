@@ -2,7 +2,10 @@
 import { expect, it } from 'vitest';
 import { decodeEnvelope, encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { forDeadLetter } from '../../../lambda/core/queue/wait-state.ts';
+import { defineSources, hmac } from '../../../lambda/oncehook.ts';
+import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aKeeper } from '../../support/history/a-keeper.ts';
+import { aSharedId, broken } from '../../support/history/a-shared-id.ts';
 import { noise } from '../../support/history/test-system.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
 
@@ -55,6 +58,18 @@ it('the other payloads stay if the source can give two events one ID', async () 
   await movedBySqs(k);
 
   expect(await redrive(k)).toEqual([2, 1, 2]);
+});
+
+it('an event stays if only a removed `id` function gave it the ID of the one that is sent', async () => {
+  const k = await aSharedId();
+  const provider = hmac({ ...SHOP, uniqueIds: true });
+  k.deploySources(defineSources({ shop: { provider, id: () => 'inv', on: { paid: broken } } }));
+  for (const n of [1, 2]) await k.deliver(`e${n}`, 'paid', { n });
+  k.deploySources(defineSources({ shop: { provider, on: { paid: k.ok } } }));
+
+  const { code } = await k.redrive();
+
+  expect([code, k.seen.length, (await k.parked()).length]).toEqual([2, 1, 1]);
 });
 
 it('a payload of another type stays', async () => {
