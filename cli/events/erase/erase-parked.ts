@@ -9,6 +9,7 @@ import type { KnownEvent } from '../../records/event-summary.ts';
 import { keysOf } from '../../records/find-repairs.ts';
 import { preview } from '../../toolkit/bulk.ts';
 import { visitDeadLetters } from './discard-unfinished.ts';
+import { isBatchEntry } from './note-unerasable.ts';
 
 /**
  * Deletes the copies of the events' bodies. A redrive leaves a copy behind, so a finished event can have one too.
@@ -23,7 +24,7 @@ export async function eraseCopies(
   terminal: Terminal,
 ): Promise<boolean> {
   const hashes = [...otherHashes, ...events.flatMap(({ record, inbox }) => [record?.bodyHash, inbox?.row.bodyHash])];
-  const hasBatch = events.some(({ record, inbox }) => (record?.itemIndex ?? inbox?.row.entryHash) !== undefined);
+  const hasBatch = events.some(isBatchEntry);
   const own = new Set(events.flatMap(keysOf));
   const others = (await eraseBodies(await deployment.parked(), hashes, hasBatch)).filter((key) => !own.has(key));
   noteNeededBodies(terminal, others);

@@ -29,11 +29,13 @@ export async function noteUnerasable(
     selector === 'value' && 'events that lack this value, or have it only inside a longer text',
     selector === 'tag' &&
       "events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs",
+    selector === 'tag' && 'parked work whose event is not in history. With --complete, the command names it',
     'history writes that are still queued. If the command warns of any, repeat it later',
   ];
   const ofSelected = [
     (await mayBeInPostgres(services, events)) &&
       "results, messages and keys in PostgreSQL's oncehook_events and oncehook_sequences tables",
+    otherBatches(events),
     'outbox messages, queue messages and their large bodies',
     '`alsoOnce` names, `serialize` and `order` keys, logs, backups, exported files and whatever your handlers stored',
   ];
@@ -41,6 +43,13 @@ export async function noteUnerasable(
   for (const place of [...unselected, ...(events.length > 0 ? ofSelected : [])])
     if (place !== false) terminal.note(`- ${place}`);
 }
+
+/** Nothing records which later batches repeated an entry, and their bodies are kept for their other entries. */
+export const otherBatches = (events: readonly KnownEvent[]): string | false =>
+  events.some(isBatchEntry) && 'the bodies of other batches in which the provider resent these events';
+
+export const isBatchEntry = ({ record, inbox }: KnownEvent): boolean =>
+  (record?.itemIndex ?? inbox?.row.entryHash) !== undefined;
 
 /** Only an inbox row says where an event or message was applied, so one that is gone or unreadable counts as yes. */
 async function mayBeInPostgres(services: HistoryServices, events: readonly KnownEvent[]): Promise<boolean> {
