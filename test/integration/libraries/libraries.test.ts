@@ -127,16 +127,16 @@ it("the guide's hooks compile, trace every run, and report a failure but not a w
   expect(sent.match(/"name":"refunded"/g)?.length).toBeGreaterThan(1);
 });
 
-it('Resend and Supabase raise failed-call for a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
+it('Resend's and Supabase's results park the event for a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
   const quiet = { success: [], refusal: [] };
   const expected = {
     ...quiet,
-    429: ['failed-call'],
-    500: ['failed-call'],
-    503: ['failed-call'],
-    timeout: ['failed-call'],
-    cut: ['failed-call'],
-    down: ['failed-call'],
+    429: 'parked',
+    500: 'parked',
+    503: 'parked',
+    timeout: 'parked',
+    cut: 'parked',
+    down: 'parked',
   };
 
   const warnings = JSON.parse(await run('node returned-errors.ts'));
