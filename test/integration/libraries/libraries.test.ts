@@ -127,7 +127,7 @@ it("the guide's hooks compile, trace every run, and report a failure but not a w
   expect(sent.match(/"name":"refunded"/g)?.length).toBeGreaterThan(1);
 });
 
-it('Resend's and Supabase's results park the event for a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
+it('the results of Resend and Supabase park the event for a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
   const quiet = { success: [], refusal: [] };
   const expected = {
     ...quiet,
