@@ -170,14 +170,14 @@ describe('the test application on the local emulator', () => {
   it('logs the outcome of a delivery', async () => {
     await send(aws.apiUrl, 'stripe', stripeDelivery(secretOf(aws, 'stripe'), 'evt_logged', 'cus_logged', 1));
 
-    const entry = await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'evt_logged');
+    const entry = await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'evt_logged' && 'outcome' in fields);
 
     expect(entry.fields).toMatchObject({ outcome: 'processed', source: 'stripe', eventType: 'invoice.paid' });
   });
 
   it('shows deliveries and table contents on the console page, but no secrets', async () => {
     await send(aws.apiUrl, 'stripe', stripeDelivery(secretOf(aws, 'stripe'), 'evt_<b>', 'cus_console', 7));
-    await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'evt_<b>');
+    await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'evt_<b>' && 'outcome' in fields);
 
     const page = await fetch(aws.consoleUrl ?? '');
     const response = await fetch(`${aws.consoleUrl}state.json`);

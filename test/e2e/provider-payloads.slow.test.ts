@@ -114,11 +114,10 @@ async function deliver(source: string, { headers, body }: Delivery, query = '') 
 
 /** The logged outcomes of an event's deliveries in order, excluding the intermediate outcome `queued`. */
 const outcomesOf = (source: string, id: string): readonly unknown[] =>
-  aws.logs.entries.flatMap(({ fields = {} }) =>
-    fields['source'] === source && fields['eventId'] === id && fields['outcome'] !== 'queued'
-      ? [fields['outcome']]
-      : [],
-  );
+  aws.logs.entries
+    .flatMap(({ fields = {} }) => (fields['source'] === source && fields['eventId'] === id ? [fields['outcome']] : []))
+    // A warning about the event has no outcome.
+    .filter((outcome) => outcome !== undefined && outcome !== 'queued');
 
 const becomes = (source: string, ids: readonly string[], outcomes: readonly string[]) =>
   expect.poll(() => ids.map((id) => outcomesOf(source, id)), { interval: 10 }).toEqual(ids.map(() => outcomes));
