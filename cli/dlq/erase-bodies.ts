@@ -29,12 +29,14 @@ export async function readBodyHashes(
  *
  * @param hashes The hashes of the erased events' bodies, or their prefixes in history.
  * @param hasBatch Whether a body may be that of a small batch, which is inside the dead letter of each entry.
+ * @param hasErasedEntry Recognizes another batch that repeats an erased entry.
  * @returns The keys of the parked events that still need one of the bodies.
  */
 export async function eraseBodies(
   parked: OperatorParked,
   hashes: readonly (string | undefined)[],
   hasBatch: boolean,
+  hasErasedEntry?: (deadLetter: DeadLetter) => Promise<boolean>,
 ): Promise<readonly string[]> {
   const prefixes = new Set(hashes.flatMap((hash) => hash?.slice(0, PREFIX_CHARACTERS) || []));
   const isErased = (hash = ''): boolean => prefixes.has(hash.slice(0, PREFIX_CHARACTERS));
@@ -45,7 +47,7 @@ export async function eraseBodies(
   for await (const page of parked.loadObjects(await parked.list('events'))) {
     for (const each of page) {
       const isShared = each.copy !== undefined || (each.kind === 'event' && each.envelope.itemIndex !== undefined);
-      if (isShared && isErased(bodyHashOf(each))) needing.add(each.identity);
+      if (isShared && (isErased(bodyHashOf(each)) || (await hasErasedEntry?.(each)))) needing.add(each.identity);
       unused.delete(each.copy ?? '');
     }
   }

@@ -9,7 +9,7 @@ import type { KnownEvent } from '../../records/event-summary.ts';
 import { keysOf } from '../../records/find-repairs.ts';
 import { preview } from '../../toolkit/bulk.ts';
 import { visitDeadLetters } from './discard-unfinished.ts';
-import { isBatchEntry } from './note-unerasable.ts';
+import type { Resent } from './find-resent.ts';
 
 /**
  * Deletes the copies of the events' bodies. A redrive leaves a copy behind, so a finished event can have one too.
@@ -20,13 +20,15 @@ import { isBatchEntry } from './note-unerasable.ts';
 export async function eraseCopies(
   { deployment }: HistoryServices,
   events: readonly KnownEvent[],
+  { isInParked }: Resent,
   otherHashes: readonly (string | undefined)[],
   terminal: Terminal,
 ): Promise<boolean> {
   const hashes = [...otherHashes, ...events.flatMap(({ record, inbox }) => [record?.bodyHash, inbox?.row.bodyHash])];
-  const hasBatch = events.some(isBatchEntry);
   const own = new Set(events.flatMap(keysOf));
-  const others = (await eraseBodies(await deployment.parked(), hashes, hasBatch)).filter((key) => !own.has(key));
+  const others = (await eraseBodies(await deployment.parked(), hashes, isInParked !== undefined, isInParked)).filter(
+    (key) => !own.has(key),
+  );
   noteNeededBodies(terminal, others);
   return others.length === 0;
 }
@@ -40,6 +42,7 @@ export async function eraseCopies(
 export async function eraseSettled(
   services: HistoryServices,
   events: readonly KnownEvent[],
+  resent: Resent,
   reported: ReadonlySet<string>,
   terminal: Terminal,
   interruption: AbortSignal,
@@ -57,7 +60,7 @@ export async function eraseSettled(
   preview(terminal, [...left], (identity) =>
     printable(`Not erased: a dead letter of ${shellWord(identity)}. Redrive it, or add --complete to discard it.`),
   );
-  const isErased = await eraseCopies(services, events, hashes, terminal);
+  const isErased = await eraseCopies(services, events, resent, hashes, terminal);
   if (!isComplete) return 'unread';
   return isErased && left.size === 0 ? 'erased' : 'left';
 }

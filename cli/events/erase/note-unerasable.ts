@@ -7,6 +7,7 @@ import { suggest } from '../../base/suggest.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { detailOf, type KnownEvent, statusOf } from '../../records/event-summary.ts';
 import { messageIdsOf, readConsumerRows } from '../../records/messages.ts';
+import { isBatchEntry } from './find-resent.ts';
 
 interface Erasure {
   /** The selected events, including those that are already erased. */
@@ -35,7 +36,7 @@ export async function noteUnerasable(
   const ofSelected = [
     (await mayBeInPostgres(services, events)) &&
       "results, messages and keys in PostgreSQL's oncehook_events and oncehook_sequences tables",
-    otherBatches(events),
+    laterBatches(events),
     'outbox messages, queue messages and their large bodies',
     '`alsoOnce` names, `serialize` and `order` keys, logs, backups, exported files and whatever your handlers stored',
   ];
@@ -44,12 +45,10 @@ export async function noteUnerasable(
     if (place !== false) terminal.note(`- ${place}`);
 }
 
-/** Nothing records which later batches repeated an entry, and their bodies are kept for their other entries. */
-export const otherBatches = (events: readonly KnownEvent[]): string | false =>
-  events.some(isBatchEntry) && 'the bodies of other batches in which the provider resent these events';
-
-export const isBatchEntry = ({ record, inbox }: KnownEvent): boolean =>
-  (record?.itemIndex ?? inbox?.row.entryHash) !== undefined;
+/** A later batch is stored for its other entries, which may be other customers' payments. */
+export const laterBatches = (events: readonly KnownEvent[]): string | false =>
+  events.some(isBatchEntry) &&
+  'batches in which the provider resends these events later. When its retries have ended, erase them again by their IDs';
 
 /** Only an inbox row says where an event or message was applied, so one that is gone or unreadable counts as yes. */
 async function mayBeInPostgres(services: HistoryServices, events: readonly KnownEvent[]): Promise<boolean> {

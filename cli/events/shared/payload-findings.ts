@@ -10,6 +10,8 @@ export interface PayloadFindings {
   add(event: RecordedEvent, result: PayloadResult): void;
   /** The keys of the events whose body alone is erased. Nothing says whose they are, so they must not be discarded. */
   readonly erasedBodies: ReadonlySet<string>;
+  /** Notes that a batch's body is erased with the results, so that a value elsewhere in it is no gap. */
+  include(bodyId: string): void;
   /** One line for each reason why history may have the value outside the results, such as an unreadable payload. */
   gaps(): readonly string[];
   /** Prints the number of matches for each field, and the gaps. */
@@ -47,6 +49,7 @@ export function createPayloadFindings(): PayloadFindings {
         unreadable.set(result.why, { key, count: (unreadable.get(result.why)?.count ?? 0) + 1 });
     },
     erasedBodies,
+    include: (bodyId) => void batches.set(bodyId, undefined),
     gaps,
     print({ note }) {
       const shown = [...fields].sort(([, a], [, b]) => b - a).slice(0, MAX_FIELDS_SHOWN);

@@ -155,17 +155,6 @@ it('a complete erasure discards a failing event that was resent with its right t
   expect([code, k.seen, await k.parked()]).toEqual([0, [], []]);
 });
 
-it('an erasure of a batch entry says that another batch can still contain it', async () => {
-  const k = await aKeeper();
-  await k.deliverBatch([{ id: 'e1', type: 'paid' }]).then(() => k.pass(1));
-
-  for (const flag of ['', ' --complete']) {
-    const { notes } = await k.run(`events erase batch e1 --whole-batch --reason request --yes${flag}`);
-
-    expect(notes).toContain('other batches in which the provider resent');
-  }
-});
-
 it('an erasure by tag without --complete says that it has not checked parked work without a record', async () => {
   const k = await aKeeper();
 

@@ -1,0 +1,68 @@
+/** Reads a stored body as the receiver did, and finds the entries of a batch. */
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { bodyEventId, inboxEventId, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
+import { adyen } from '../../lambda/providers/adyen.ts';
+import { eventsAt } from '../../lambda/providers/engine/batch.ts';
+import { idAt } from '../../lambda/providers/engine/event-id.ts';
+import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
+import { meta } from '../../lambda/providers/meta.ts';
+import { twilio } from '../../lambda/providers/twilio.ts';
+import { twitch } from '../../lambda/providers/twitch.ts';
+import { readBody } from '../../lambda/receive/parse-body.ts';
+import type { StoredEvent } from '../aws/operator-history.ts';
+import { unavailable } from '../base/expected-error.ts';
+import type { HistoryServices } from './event-services.ts';
+import { payloadOf } from './stored-payload.ts';
+
+/** A deployed definition has no functions. These presets split a batch, or name its entries, with some. */
+const WITH_CODE: Readonly<Record<string, () => AnyPreset>> = { adyen, meta, twilio, twitch };
+
+function withCode(provider: AnyPreset): AnyPreset {
+  const hasCode = provider.id.some((location) => 'derive' in location);
+  return (hasCode ? WITH_CODE[provider.name]?.() : undefined) ?? provider;
+}
+
+/** Returns the function that gives the preset of a source, a tenant's source or a repair, if it is still deployed. */
+export async function readProviders({
+  deployment,
+}: Pick<HistoryServices, 'deployment'>): Promise<(source: string) => AnyPreset | undefined> {
+  const sources = await deployment.sources().catch(unavailable);
+  return (source) => sources?.get(withoutTenant(originalSource(source)))?.provider;
+}
+
+/** @returns `undefined` if the payload is not JSON or a form. */
+export async function parsePayload(
+  stored: StoredEvent,
+  provider: AnyPreset | undefined,
+): Promise<{ readonly value: unknown } | undefined> {
+  const { bytes, received } = await payloadOf(stored);
+  const isForm = received === undefined && provider?.body === 'json-or-form';
+  return readBody({ body: isForm ? 'json-or-form' : 'json-or-form-payload' }, bytes);
+}
+
+export const entriesOf = (provider: AnyPreset | undefined, body: unknown): readonly unknown[] | undefined =>
+  provider === undefined || (provider.batch ?? provider.explode) === undefined
+    ? undefined
+    : eventsAt(withCode(provider), body);
+
+/**
+ * Names each entry by what stays the same when it is resent: its provider's ID, or else its hash. That is usually its
+ * event's ID. An entry that cannot be hashed has no name, and never became an event.
+ */
+export async function namesOfEntries(
+  stored: StoredEvent,
+  provider: AnyPreset,
+): Promise<readonly (string | undefined)[]> {
+  const body = await parsePayload(stored, provider);
+  const preset = withCode(provider);
+  return ((body && entriesOf(preset, body.value)) ?? []).map((entry) => {
+    const id = idAt(preset, {}, entry);
+    try {
+      return id === undefined ? bodyEventId(sha256Hex(stringifyJson(entry))) : inboxEventId(id);
+    } catch {
+      return undefined;
+    }
+  });
+}
