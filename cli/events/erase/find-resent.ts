@@ -15,6 +15,7 @@ import { namesOfEntries, readProviders } from '../../records/batch-entries.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
 import { searchHistory } from '../../records/search-history.ts';
+import { findOrphans } from './find-orphans.ts';
 import { inGroups } from './in-groups.ts';
 
 export interface Resent {
@@ -32,13 +33,30 @@ type Positions = Map<number, readonly string[]>;
 export const isBatchEntry = ({ record, inbox }: KnownEvent): boolean =>
   (record?.itemIndex ?? inbox?.row.entryHash) !== undefined;
 
+/** The IDs of the separately stored bodies that contain the event. */
+export const bodiesOf = (event: KnownEvent, { bodyIds }: Resent): readonly string[] =>
+  [event.record?.bodyId ?? [], [...(bodyIds.get(summaryOf(event).key) ?? [])]].flat();
+
 /** @param isWhole Whether the events are all that their source has, so that no other batch is left in history. */
 export async function findResent(
   services: HistoryServices,
   events: readonly KnownEvent[],
   isWhole: boolean,
 ): Promise<Resent> {
-  const entries = events.filter(isBatchEntry);
+  const resent = await findInBatches(services, events.filter(isBatchEntry), isWhole);
+  const bodies = events.map((event) => [summaryOf(event).key, bodiesOf(event, resent)] as const);
+  const orphansOf = await findOrphans(services, new Set(bodies.flatMap(([, ids]) => ids)));
+  const others = bodies.map(
+    ([key, ids]) => [key, new Set([...(resent.bodyIds.get(key) ?? []), ...ids.flatMap(orphansOf)])] as const,
+  );
+  return { ...resent, bodyIds: new Map(others) };
+}
+
+async function findInBatches(
+  services: HistoryServices,
+  entries: readonly KnownEvent[],
+  isWhole: boolean,
+): Promise<Resent> {
   if (entries.length === 0) return { bodyIds: new Map(), gaps: [], isInParked: undefined };
   const providerOf = await readProviders(services);
   const named = groupBy(isWhole ? [] : await nameEntries(services, entries, providerOf), ({ name }) => name);

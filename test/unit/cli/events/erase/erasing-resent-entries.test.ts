@@ -8,8 +8,8 @@ import { adyen, hubspot, meta, twilio, twitch } from '../../../../../lambda/prov
 import { shopPreset } from '../../../../support/flows/a-receiver.ts';
 import { ANN, anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 import { aKeeper } from '../../../../support/history/a-keeper.ts';
-import { HISTORY_QUEUE, noise } from '../../../../support/history/test-system.ts';
-import { statesIn } from './an-erasure.ts';
+import { HISTORY_QUEUE, isHistoryCall, noise } from '../../../../support/history/test-system.ts';
+import { type Shop, statesIn } from './an-erasure.ts';
 
 const ann = { id: 'a', type: 'paid', customer: 'cus_ann', email: ANN };
 const other = (id: string, type = 'paid') => ({ id, type, customer: `cus_${id}` });
@@ -182,5 +182,47 @@ describe('the entries of a deployed source, whose definition has no functions,',
     const stored = { source, eventId: '', types: [''], receivedAt: epochMs(0), headers: {}, body } as const;
 
     expect(await namesOfEntries(stored, provider)).toEqual([expect.stringContaining(id)]);
+  });
+});
+
+describe('a body that was stored for a delivery whose duplicate then created the record', () => {
+  /** The first delivery waits between its body and its record, which is also where a crash would leave it. */
+  async function race(m: Shop, send: () => Promise<unknown>): Promise<void> {
+    const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    m.stage.intercept((call) => {
+      if (!isHistoryCall(call) || call.name !== 'UpdateItemCommand') return undefined;
+      reached.resolve();
+      return { wait: released.promise };
+    });
+    const first = send();
+    await reached.promise;
+    m.stage.intercept(() => undefined);
+    m.clock.advance(1000);
+    await send();
+    released.resolve();
+    await first.then(() => m.pass(1));
+  }
+
+  it.each([
+    ['an entry', 'batch a', (m: Shop) => m.deliverBatch([ann])],
+    ['a large event', 'queued a', (m: Shop) => m.deliver('a', 'paid', { ...ann, notes: noise(30_000) }, 'queued')],
+  ])('is erased with %s', async (_what, name, send) => {
+    const m = await anUntaggedMailer();
+    await race(m, () => send(m));
+
+    expect([(await m.run(erase(name, ''))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+
+  it('is not confused with an equal body that has events of its own', async () => {
+    const m = await anUntaggedMailer();
+    const provider = shopPreset({ batch: '$', id: 'delivery' });
+    m.deploySources(defineSources({ batch: { provider, on } }));
+    await deliver(m, [ann], [ann]);
+    const [{ eventId }] = await m.json('events list');
+
+    await m.run(erase(`batch ${eventId}`, ''));
+
+    expect(Object.values(await statesIn(m)).sort()).toEqual(['processed', 'processed erased']);
+    expect(await m.placesOf(ANN)).toEqual(['history']);
   });
 });
