@@ -134,6 +134,7 @@ function encodeWaitState(wait: WaitState): Fields {
     },
     limitKey: { tenant: wait.limitKey },
     force: wait.force ? { force: true } : {},
+    onlyAge: { onlyAge: wait.onlyAge },
     parked: {
       reason: parked?.reason,
       lastError: parked?.lastError,
@@ -171,6 +172,7 @@ function waitStateIn(fields: Fields): CompleteWaitState {
     },
     limitKey: optional(fields, 'tenant', textIn),
     force: fields['force'] === true,
+    onlyAge: fields['onlyAge'] === true || undefined,
     parked: parkedIn(fields),
   };
 }

@@ -1,7 +1,7 @@
 /** A redrive or a discard of one event neither obeys nor changes what belongs to another event with its ID. */
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
-import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
+import { defineSources, type Handler, hmac, RetryLater } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aSharedId, broken, DATED, down } from '../../support/history/a-shared-id.ts';
 
@@ -50,26 +50,63 @@ describe('an expired event that may be a changed retry', () => {
   });
 });
 
-it("--process-expired parks an event that may be a retry of one under an earlier release's ID", async () => {
-  const k = await aSharedId();
-  k.handle({ paid: broken });
-  await k.send(1);
-  const body = { kind: 'inline', bytes: Buffer.from(JSON.stringify({ id: 'new', type: 'paid', n: 2 })) } as const;
-  const ids = {
-    eventId: 'new',
-    idRule: 9,
-    earlierIds: [{ eventId: 'e1', idRule: 8, onOtherBody: 'ambiguous' }],
-  } as const;
-  const event = { source: 'shop', types: ['paid'], receivedAt: k.clock.now(), headers: {} } as const;
-  k.queues.put(k.dlqs.events, encodeEnvelope({ ...event, ...ids, occurredAt: undefined, body }));
-  await k.passDays(20);
-  k.handle({ paid: k.ok });
+describe("an expired event that may be a retry of one under an earlier release's ID", () => {
+  const later: Handler = () => Promise.reject(new RetryLater(600, 'not yet'));
 
-  await k.redrive('--process-expired');
-  expect([k.seen, await k.parked()]).toMatchObject([[1], [{ reason: 'ambiguous-id' }]]);
-  await k.redrive('--process-ambiguous');
+  async function parked(hasFirst: boolean) {
+    const k = await aSharedId();
+    k.handle({ paid: broken });
+    if (hasFirst) await k.send(1);
+    const body = { kind: 'inline', bytes: Buffer.from(JSON.stringify({ id: 'new', type: 'paid', n: 2 })) } as const;
+    const ids = {
+      eventId: 'new',
+      idRule: 9,
+      earlierIds: [{ eventId: 'e1', idRule: 8, onOtherBody: 'ambiguous' }],
+    } as const;
+    const event = { source: 'shop', types: ['paid'], receivedAt: k.clock.now(), headers: {} } as const;
+    k.queues.put(k.dlqs.events, encodeEnvelope({ ...event, ...ids, occurredAt: undefined, body }));
+    await k.passDays(20);
+    k.handle({ paid: k.ok });
+    return k;
+  }
 
-  expect([k.seen, await k.parked()]).toEqual([[1, 2], []]);
+  it('is parked by --process-expired, and applied by --process-ambiguous', async () => {
+    const k = await parked(true);
+
+    await k.redrive('--process-expired');
+    expect([k.seen, await k.parked()]).toMatchObject([[1], [{ reason: 'ambiguous-id' }]]);
+    await k.redrive('--process-ambiguous');
+
+    expect([k.seen, await k.parked()]).toEqual([[1, 2], []]);
+  });
+
+  it('is parked by --process-expired if the other is applied between its attempts', async () => {
+    const k = await parked(false);
+    k.handle({ paid: later });
+    await k.redrive('--process-expired');
+    await k.pass(10);
+    k.handle({ paid: k.ok });
+
+    await k.send(1);
+    await k.pass(20);
+
+    expect([k.seen, await k.parked()]).toMatchObject([[1], [{ reason: 'ambiguous-id' }]]);
+  });
+
+  it.each([
+    ['--process-expired', false, [2]],
+    ['--process-ambiguous', true, [1, 2]],
+  ])('keeps the override %s for its later attempts', async (flag, hasFirst, seen) => {
+    const k = await parked(hasFirst);
+    if (hasFirst) await k.redrive('--process-expired');
+    k.handle({ paid: later });
+    await k.redrive(flag);
+    k.handle({ paid: k.ok });
+
+    await k.pass(20);
+
+    expect([k.seen, await k.parked()]).toEqual([seen, []]);
+  });
 });
 
 describe('a redriven batch whose entry shares its ID with another event', () => {
