@@ -1,6 +1,7 @@
 /** The IDs that changed after 0.23.1. The deliveries are invented from vendors' pages, and none is a capture. */
 import { describe, expect, it } from 'vitest';
 import { HISTORY } from '../../../lambda/contract.ts';
+import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
 import { timeOf } from '../../../lambda/extensions/history/records/timeline.ts';
 import { type Handler, twitch } from '../../../lambda/oncehook.ts';
@@ -231,6 +232,29 @@ describe('history', () => {
     expect(events).toMatchObject([{ status: 'processed' }]);
     expect((await h.items()).filter(({ payload }) => payload !== undefined)).toEqual([]);
     expect([...h.stored.keys()].filter((key) => key.includes('-'))).toEqual([]);
+  });
+
+  it.each([
+    ['first', 'second'],
+    ['second', 'first'],
+  ])('erases the %s of two events with one former ID, and applies the %s', async (stream, other) => {
+    const seen: unknown[] = [];
+    const note: Handler = async ({ body }) => void seen.push(Object(body).MessageStream);
+    const h = await oneSource((r) => ({ provider: r.postmark(), process: 'queued', history: false }));
+    const change = { RecordType: 'SubscriptionChange', MessageID: 'm1', Recipient: 'ann@example.com', ChangedAt: AT };
+    for (const MessageStream of ['first', 'second'])
+      await h.previous.deliver('shop', { ...change, MessageStream, SuppressSending: true });
+    const tags = ({ body }: { body: unknown }) => [Object(body).MessageStream];
+    await h.redefine((r) => ({ provider: r.postmark(), on: { Open: note }, unhandled: 'park', tags })).work();
+    const erased = h.parked().find(({ body }) => 'bytes' in body && Buffer.from(body.bytes).includes(stream));
+    await h.run(`events erase --tag ${stream} --complete --reason request --yes`);
+
+    await h.run('dlq redrive --all --yes');
+    // SQS can deliver a message again.
+    h.queues.put(EVENTS, encodeEnvelope({ ...(erased ?? expect.fail()), wait: {} }));
+    const { parked } = await h.result(h.redefine((r) => ({ provider: r.postmark(), on: { '*': note }, tags })));
+
+    expect([seen, parked]).toEqual([[other], []]);
   });
 
   it('keeps one record of an event whose missing ID was found, and a new one if it is missing again', async () => {
