@@ -9,6 +9,7 @@ import type { Terminal } from '../base/ports.ts';
 import { abridged, printable, shellWord } from '../base/printable.ts';
 import { shownError } from '../records/shown-text.ts';
 import { createTenantCounts } from '../toolkit/tenant-counts.ts';
+import { REASONS } from './select-messages.ts';
 
 /**
  * A message's `--json` output, without its body.
@@ -62,7 +63,9 @@ export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: Failure
   }
 }
 
-export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(12)}  message`;
+const REASON_WIDTH = Math.max(...Object.keys(REASONS).map(({ length }) => length));
+
+export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(REASON_WIDTH)}  message`;
 
 /** Formats a message as one line of `dlq list`. */
 export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: FailureSummary): string {
@@ -74,7 +77,7 @@ export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: Failure
   const why = error === undefined ? '' : `  ${shownError(error)}`;
   const at = deadLetter.kind === 'event' && reason === 'expired' ? eventTimeOf(deadLetter.envelope) : undefined;
   const time = at === undefined ? '' : `  event time ${toIso(at)}`;
-  return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${time}${why}`);
+  return printable(`${since}  ${reason.padEnd(REASON_WIDTH)}  ${nameOf(deadLetter)}${what}${time}${why}`);
 }
 
 /** The source and event ID, outbox ID or message ID, quoted so that it can be pasted into another command. */

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { REASONS } from '../../../../cli/dlq/select-messages.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { BODY, dlqOf, parked } from './a-dlq.ts';
 
@@ -20,6 +21,16 @@ describe('dlq list', () => {
     expect(noted.at(-1)).toBe('Listed 25 messages.');
   });
 
+  it('aligns the messages under their heading, whatever the length of their reasons', async () => {
+    for (const reason of Object.keys(REASONS))
+      scene.queues.outboxDlq.put('{}', { id: `message#${reason}#1`, topic: 'a', reason });
+
+    const { printed } = await run('list', '--queue', 'outbox');
+
+    const columns = printed.map((line) => line.indexOf('message'));
+    expect([columns.length, new Set(columns).size]).toEqual([Object.keys(REASONS).length + 1, 1]);
+  });
+
   it("shows each message's park reason and error, but not its body", async () => {
     dlq().put(parked('evt_1'));
     dlq().put('no envelope: a private body');
@@ -27,8 +38,8 @@ describe('dlq list', () => {
     const { printed } = await run('list');
 
     expect(printed.slice(1)).toEqual([
-      '2026-12-01T00:00:00.000Z  max-attempts  bazaar evt_1 (slip.credited)  Error: the ledger is closed',
-      '2026-12-01T00:00:00.000Z  unreadable    message-2: the message has no JSON',
+      '2026-12-01T00:00:00.000Z  max-attempts          bazaar evt_1 (slip.credited)  Error: the ledger is closed',
+      '2026-12-01T00:00:00.000Z  unreadable            message-2: the message has no JSON',
     ]);
   });
 
@@ -45,7 +56,7 @@ describe('dlq list', () => {
 
     const { printed } = await run('list');
 
-    expect(printed[1]).toContain(`permanent     bazaar body_ab_all (delivery)  Permanent: ${message}`);
+    expect(printed[1]).toContain(`permanent             bazaar body_ab_all (delivery)  Permanent: ${message}`);
   });
 
   it('waits for the keeper, and exits with 2 if a dead letter is still not stored', async () => {
@@ -127,8 +138,8 @@ describe('dlq list', () => {
     const { printed } = await run('list', '--queue', 'outbox');
 
     expect(printed.slice(1)).toEqual([
-      '2026-12-01T00:00:00.000Z  permanent     stripe#evt_1#1 (receipt.requested)',
-      '2026-12-01T00:00:00.000Z  receives      stripe#evt_2#1 (receipt.requested)',
+      '2026-12-01T00:00:00.000Z  permanent             stripe#evt_1#1 (receipt.requested)',
+      '2026-12-01T00:00:00.000Z  receives              stripe#evt_2#1 (receipt.requested)',
     ]);
   });
 });
