@@ -72,6 +72,19 @@ it('an event stays if only a removed `id` function gave it the ID of the one tha
   expect([code, k.seen.length, (await k.parked()).length]).toEqual([2, 1, 1]);
 });
 
+it('an event stays if a removed `id` option gave its ID to the payload that was applied', async () => {
+  const k = await aSharedId();
+  const provider = hmac({ ...SHOP, uniqueIds: true });
+  k.deploySources(defineSources({ shop: { provider, id: () => 'e1', on: { paid: broken } } }));
+  for (const n of [2, 1]) await k.deliver(`e${n}`, 'paid', { n });
+  k.deploySources(defineSources({ shop: { provider, on: { paid: k.ok } } }));
+  await k.redrive();
+
+  const { code } = await k.redrive();
+
+  expect([code, k.seen, (await k.parked()).length]).toEqual([2, [2], 1]);
+});
+
 it('a payload of another type stays', async () => {
   const k = await aKeeper({ uniqueIds: true });
   await movedBySqs(k, {}, ['paid', 'broken']);
