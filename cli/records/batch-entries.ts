@@ -1,6 +1,5 @@
 /** Reads a stored body as the receiver did, and finds the entries of a batch. */
-import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { bodyEventId, inboxEventId, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { entryHashOf, inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
 import { adyen } from '../../lambda/providers/adyen.ts';
@@ -47,22 +46,22 @@ export const entriesOf = (provider: AnyPreset | undefined, body: unknown): reado
     ? undefined
     : eventsAt(withCode(provider), body);
 
-/**
- * Names each entry by what stays the same when it is resent: its provider's ID, or else its hash. That is usually its
- * event's ID. An entry that cannot be hashed has no name, and never became an event.
- */
-export async function namesOfEntries(
+/** What recognizes an entry in another batch. Some providers change a field in each retry, and some give no ID. */
+export interface EntryIdentity {
+  /** The provider's ID, as an event ID. */
+  readonly id: string | undefined;
+  readonly hash: string | undefined;
+}
+
+/** @returns `undefined` if the body is not a batch of this preset. */
+export async function identifyEntries(
   stored: StoredEvent,
   provider: AnyPreset,
-): Promise<readonly (string | undefined)[]> {
-  const body = await parsePayload(stored, provider);
+): Promise<readonly EntryIdentity[] | undefined> {
+  const parsed = await parsePayload(stored, provider);
   const preset = withCode(provider);
-  return ((body && entriesOf(preset, body.value)) ?? []).map((entry) => {
-    const id = idAt(preset, {}, entry);
-    try {
-      return id === undefined ? bodyEventId(sha256Hex(stringifyJson(entry))) : inboxEventId(id);
-    } catch {
-      return undefined;
-    }
+  return (parsed && entriesOf(provider, parsed.value))?.map((body, itemIndex) => {
+    const id = idAt(preset, {}, body);
+    return { id: id && inboxEventId(id), hash: entryHashOf({ itemIndex, body }) };
   });
 }

@@ -37,7 +37,7 @@ export async function eraseCopies(
  * Without `--complete`: deletes only the items that need no decision, and then the copies of bodies.
  *
  * @param reported The keys of the events whose unfinished work the command has already named.
- * @returns `unread` if a DLQ was not empty, and `left` if something stays in the bucket.
+ * @returns `repeat` if a DLQ was not empty or another event needs a body, and `left` if a selected event stays in the bucket.
  */
 export async function eraseSettled(
   services: HistoryServices,
@@ -46,7 +46,7 @@ export async function eraseSettled(
   reported: ReadonlySet<string>,
   terminal: Terminal,
   interruption: AbortSignal,
-): Promise<'erased' | 'left' | 'unread'> {
+): Promise<'erased' | 'left' | 'repeat'> {
   const [keys, parked] = [new Set(events.flatMap(keysOf)), await services.deployment.parked()];
   const hashes: (string | undefined)[] = [];
   const left = new Set<string>();
@@ -61,6 +61,6 @@ export async function eraseSettled(
     printable(`Not erased: a dead letter of ${shellWord(identity)}. Redrive it, or add --complete to discard it.`),
   );
   const isErased = await eraseCopies(services, events, resent, hashes, terminal);
-  if (!isComplete) return 'unread';
-  return isErased && left.size === 0 ? 'erased' : 'left';
+  if (!isComplete || !isErased) return 'repeat';
+  return left.size === 0 ? 'erased' : 'left';
 }

@@ -34,7 +34,7 @@ export function createPayloadFindings(): PayloadFindings {
     ...[...batches.values()].flatMap((key) =>
       key === undefined
         ? []
-        : `The batch of ${nameOf(splitKey(key))} has the value outside the events that were searched.`,
+        : `The batch of ${nameOf(splitKey(key))} has the value outside the events that were searched. Erasing that event with --whole-batch removes it.`,
     ),
   ];
 

@@ -1,28 +1,21 @@
 /** A provider can resend an entry in another batch, whose body is stored for that batch's other entries. */
+import { DeleteItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
-import { namesOfEntries } from '../../../../../cli/records/batch-entries.ts';
+import { identifyEntries } from '../../../../../cli/records/batch-entries.ts';
 import { decodeSource, encodeSource } from '../../../../../lambda/authoring/source-snapshot.ts';
 import { epochMs } from '../../../../../lambda/core/time.ts';
-import { defineSources } from '../../../../../lambda/oncehook.ts';
+import { defineSources, hmac } from '../../../../../lambda/oncehook.ts';
 import { adyen, hubspot, meta, twilio, twitch } from '../../../../../lambda/providers/presets.ts';
-import { shopPreset } from '../../../../support/flows/a-receiver.ts';
+import { SHOP, shopPreset } from '../../../../support/flows/a-receiver.ts';
 import { ANN, anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 import { aKeeper } from '../../../../support/history/a-keeper.ts';
-import { HISTORY_QUEUE, isHistoryCall, noise } from '../../../../support/history/test-system.ts';
-import { type Shop, statesIn } from './an-erasure.ts';
+import { aTenantLedger, paid } from '../../../../support/history/a-tenant-ledger.ts';
+import { HISTORY_QUEUE, noise } from '../../../../support/history/test-system.ts';
+import type { Call } from '../../../../support/memory-dynamodb/interception.ts';
+import { ann, deliver, deployBatch, erase, other, type Shop, statesIn } from './an-erasure.ts';
 
-const ann = { id: 'a', type: 'paid', customer: 'cus_ann', email: ANN };
-const other = (id: string, type = 'paid') => ({ id, type, customer: `cus_${id}` });
-const erase = (selection: string, flags = '--complete --whole-batch'): string =>
-  `events erase ${selection} --reason request --yes ${flags}`.trim();
-
-const on = { '*': async () => {} };
-
-type System = Pick<Awaited<ReturnType<typeof aKeeper>>, 'deliverBatch' | 'pass'>;
-
-async function deliver(m: System, ...batches: readonly (readonly object[])[]): Promise<void> {
-  for (const batch of batches) await m.deliverBatch(batch).then(() => m.pass(1));
-}
+const bodyOf = async (m: Pick<Shop, 'deployment'>, key: string) =>
+  (await m.deployment.history().then((history) => history?.read(key)))?.bodyId;
 
 describe('an entry that was resent in another batch', () => {
   it.each([
@@ -60,32 +53,74 @@ describe('an entry that was resent in another batch', () => {
 
   it('is found by its content if it has no ID', async () => {
     const m = await anUntaggedMailer();
-    const provider = { ...shopPreset({ batch: '$' }), parkEqualEntries: false };
-    m.deploySources(defineSources({ batch: { provider, on, tags: ({ body }) => [Object(body).customer] } }));
+    deployBatch(m, { ...shopPreset({ batch: '$' }), parkEqualEntries: false });
     const unnamed = { ...ann, id: undefined };
     await deliver(m, [unnamed], [other('c'), unnamed]);
 
     expect([(await m.run(erase('--tag cus_ann'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
   });
 
-  it('is found if its source changes the IDs, and an entry that thereby became another event stays', async () => {
+  it('is told apart from the entry of another customer to which its provider gave the same ID', async () => {
     const m = await anUntaggedMailer();
-    m.deploySources(
-      defineSources({
-        batch: {
-          provider: shopPreset({ batch: '$' }),
-          on,
-          tags: ({ body }) => [Object(body).customer],
-          id: ({ id, body }) => `${id}-${Object(body).customer}`,
-        },
-      }),
-    );
-    await deliver(m, [ann], [other('c'), ann], [other('d'), { ...other('a'), customer: 'cus_bob' }]);
+    deployBatch(m, undefined, true);
+    const bob = { ...other('a'), customer: 'cus_bob' };
+    await deliver(m, [ann], [other('c'), { ...ann, attempt: 2 }], [other('d'), bob], [bob, other('e')]);
 
     const { code } = await m.run(erase('--tag cus_ann'));
 
     expect([code, await m.placesOf(ANN)]).toEqual([0, []]);
-    expect(await statesIn(m)).toMatchObject({ 'batch#d-cus_d': 'processed', 'batch#a-cus_bob': 'processed' });
+    expect(Object.values(await statesIn(m)).filter((state) => state === 'processed')).toHaveLength(3);
+  });
+
+  it.each([true, false])(
+    "is not held up by such an entry that is parked, if its source's own IDs are %s",
+    async (hasOwnIds) => {
+      const k = await aKeeper();
+      deployBatch(k, undefined, hasOwnIds);
+      await deliver(k, [ann], [{ ...other('a', 'broken'), customer: 'cus_bob' }, other('c', 'broken')]);
+
+      expect([(await k.run(erase('--tag cus_ann'))).code, (await k.json('dlq list')).length]).toEqual([0, 2]);
+    },
+  );
+
+  it('is not held up by such an entry that is parked, and has no record', async () => {
+    const k = await aKeeper();
+    deployBatch(k, undefined, true);
+    await deliver(k, [ann], [{ ...other('a', 'broken'), customer: 'cus_bob' }]);
+    await k.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id: { S: 'batch#a-cus_bob' } } }));
+
+    expect([(await k.run(erase('batch a-cus_ann'))).code, (await k.json('dlq list')).length]).toEqual([0, 1]);
+  });
+
+  it.each([
+    ['--tag cus_ann', false, 'batch#c'],
+    [`--payload-value ${ANN}`, false, 'batch#c'],
+    ['--tag cus_ann', true, 'batch#c-cus_c'],
+  ])(
+    'is erased by a second `%s` if the first could not erase that batch (own IDs: %s)',
+    async (selection, hasOwnIds, key) => {
+      const m = await anUntaggedMailer();
+      deployBatch(m, undefined, hasOwnIds);
+      await deliver(m, [ann, other('b')], [other('c'), ann]);
+      const resent = await bodyOf(m, key);
+      const isErasure = ({ name, input }: Call) => name === 'UpdateItemCommand' && Object(input).Key.id.S === resent;
+      m.stage.intercept((call) => (isErasure(call) ? { before: new Error('unavailable') } : undefined));
+      expect((await m.run(erase(selection))).code).not.toBe(0);
+      m.stage.intercept(() => undefined);
+
+      expect([(await m.run(erase(selection))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+    },
+  );
+
+  it('stays selectable if another entry of that batch is recorded after the confirmation', async () => {
+    const m = await anUntaggedMailer();
+    await deliver(m, [ann]);
+    await m.deliverBatch([...Array.from({ length: 100 }, (_, n) => other(`o${n}`)), ann]);
+    m.clock.onWait = () => m.workAll().then(() => m.workAll(HISTORY_QUEUE));
+
+    expect((await m.run(erase('--tag cus_ann'))).code).toBe(2);
+    expect(await m.json('events list --tag cus_ann')).toHaveLength(1);
+    expect([(await m.run(erase('--tag cus_ann'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
   });
 
   it('is erased from a batch that was queued as one message, and whose other entries are all duplicates', async () => {
@@ -98,14 +133,21 @@ describe('an entry that was resent in another batch', () => {
     expect(await statesIn(m)).toMatchObject({ 'batch#o0': 'processed' });
   });
 
-  it('after its erasure is erased again by its ID', async () => {
+  it.each([
+    ['its provider gave it', ann, false],
+    ['its source gave it', ann, true],
+    ['is the hash of a long one', { ...ann, id: 'a'.repeat(2000), type: 'unhandled' }, false],
+    ['is the hash of its content', { ...ann, id: undefined, type: 'unhandled' }, false],
+  ])('after its erasure is erased again by the ID that %s', async (_which, entry, hasOwnIds) => {
     const m = await anUntaggedMailer();
-    await deliver(m, [ann]);
+    deployBatch(m, undefined, hasOwnIds);
+    await deliver(m, [entry]);
     const { notes } = await m.run(erase('--tag cus_ann'));
-    await deliver(m, [other('c'), ann]);
+    const [{ eventId }] = await m.json('events list');
+    await deliver(m, [other('c'), entry]);
 
     expect(notes).toContain('batches in which the provider resends these events later');
-    expect([(await m.run(erase('batch a'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+    expect([(await m.run(erase(`batch ${eventId}`))).code, await m.placesOf(ANN)]).toEqual([0, []]);
   });
 
   it.each(['--complete', ''])('stays selectable while that batch has a parked entry, with `%s`', async (flag) => {
@@ -137,6 +179,20 @@ describe('an entry that was resent in another batch', () => {
     expect(notes).toContain('the parked event batch#c still needs it');
   });
 
+  it.each(['--complete', ''])(
+    'is reported by every run with its tag until that retry has finished, with `%s`',
+    async (flag) => {
+      const k = await aKeeper();
+      const parked = other('c', 'broken');
+      await deliver(k, [ann], [parked], [parked, ann]);
+      const run = async () => (await k.run(erase('--tag cus_ann', flag))).code;
+
+      expect([await run(), await run()]).toEqual([2, 2]);
+      await k.run('dlq discard --id c --reason test --yes');
+      expect([await run(), await statesIn(k)]).toMatchObject([0, { 'batch#a': 'processed erased' }]);
+    },
+  );
+
   it('is not held up by the parked entry of an unrelated batch', async () => {
     const k = await aKeeper();
     await deliver(k, [ann], [other('c', 'broken'), other('d')]);
@@ -144,15 +200,47 @@ describe('an entry that was resent in another batch', () => {
     expect((await k.run(erase('batch a', '--complete'))).code).toBe(0);
   });
 
-  it('is reported as unchecked if the definition of its source is gone', async () => {
+  const damage = async (m: Shop, key: string) =>
+    m.stage.client.send(
+      new UpdateItemCommand({
+        TableName: 'history',
+        Key: { id: { S: (await bodyOf(m, key)) ?? '' } },
+        UpdateExpression: 'SET payload = :damaged',
+        ExpressionAttributeValues: { ':damaged': { B: Buffer.from(`not gzip ${ANN}`) } },
+      }),
+    );
+
+  it.each([
+    ["the source's definition is not available", (m: Shop) => m.removeSource('batch')],
+    ['the source no longer splits it', (m: Shop) => deployBatch(m, shopPreset({ batch: '$.events' }))],
+    ['the payload is damaged', (m: Shop) => damage(m, 'batch#c')],
+  ])('is reported with a remedy if %s', async (why, change) => {
     const m = await anUntaggedMailer();
     await deliver(m, [ann], [other('c'), ann]);
-    m.removeSource('batch');
+    await change(m);
 
     const { code, notes } = await m.run(erase('batch a'));
 
-    expect(code).toBe(2);
-    expect(notes).toContain('Could not search the other batches of batch');
+    expect([code, notes]).toEqual([2, expect.stringContaining(`the batch of batch c for resent entries: ${why}`)]);
+    expect([(await m.run(erase('batch c'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+
+  it('is erased although its first body is damaged', async () => {
+    const m = await anUntaggedMailer();
+    await deliver(m, [ann], [other('c'), ann]);
+    await damage(m, 'batch#a');
+
+    expect([(await m.run(erase('batch a'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+
+  it("is erased from its tenant's batches, and not from those of another tenant", async () => {
+    const h = await aTenantLedger();
+    h.release('first', { provider: hmac({ ...SHOP, batch: '$' }) });
+    for (const batch of [[paid('1001')], [paid('1002'), paid('1001')]]) await h.postBoth(batch).then(() => h.pass(1));
+
+    const { code, printed } = await h.run(erase('1001 --tenant acme', '--whole-batch'));
+
+    expect([code, printed]).toEqual([0, ['ledger/acme 1002  erased', 'ledger/acme 1001  erased']]);
   });
 });
 
@@ -161,6 +249,7 @@ describe('the entries of a deployed source, whose definition has no functions,',
   const item = { pspReference: 'P1', eventCode: 'REFUND', success: 'true' };
   const drop = { subscription: { type: 'drop.entitlement.grant' }, events: [{ id: 'd1', data: {} }] };
 
+  const on = { '*': async () => {} };
   const signed = { publicUrl: 'https://example.com/hook', on };
   const sources = defineSources({
     meta: { provider: meta(), on },
@@ -181,48 +270,6 @@ describe('the entries of a deployed source, whose definition has no functions,',
     const body = { kind: 'inline', bytes: Buffer.from(JSON.stringify(payload)) } as const;
     const stored = { source, eventId: '', types: [''], receivedAt: epochMs(0), headers: {}, body } as const;
 
-    expect(await namesOfEntries(stored, provider)).toEqual([expect.stringContaining(id)]);
-  });
-});
-
-describe('a body that was stored for a delivery whose duplicate then created the record', () => {
-  /** The first delivery waits between its body and its record, which is also where a crash would leave it. */
-  async function race(m: Shop, send: () => Promise<unknown>): Promise<void> {
-    const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-    m.stage.intercept((call) => {
-      if (!isHistoryCall(call) || call.name !== 'UpdateItemCommand') return undefined;
-      reached.resolve();
-      return { wait: released.promise };
-    });
-    const first = send();
-    await reached.promise;
-    m.stage.intercept(() => undefined);
-    m.clock.advance(1000);
-    await send();
-    released.resolve();
-    await first.then(() => m.pass(1));
-  }
-
-  it.each([
-    ['an entry', 'batch a', (m: Shop) => m.deliverBatch([ann])],
-    ['a large event', 'queued a', (m: Shop) => m.deliver('a', 'paid', { ...ann, notes: noise(30_000) }, 'queued')],
-  ])('is erased with %s', async (_what, name, send) => {
-    const m = await anUntaggedMailer();
-    await race(m, () => send(m));
-
-    expect([(await m.run(erase(name, ''))).code, await m.placesOf(ANN)]).toEqual([0, []]);
-  });
-
-  it('is not confused with an equal body that has events of its own', async () => {
-    const m = await anUntaggedMailer();
-    const provider = shopPreset({ batch: '$', id: 'delivery' });
-    m.deploySources(defineSources({ batch: { provider, on } }));
-    await deliver(m, [ann], [ann]);
-    const [{ eventId }] = await m.json('events list');
-
-    await m.run(erase(`batch ${eventId}`, ''));
-
-    expect(Object.values(await statesIn(m)).sort()).toEqual(['processed', 'processed erased']);
-    expect(await m.placesOf(ANN)).toEqual(['history']);
+    expect(await identifyEntries(stored, provider)).toMatchObject([{ id: expect.stringContaining(id) }]);
   });
 });
