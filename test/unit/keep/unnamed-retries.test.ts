@@ -6,7 +6,8 @@ import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aKeeper } from '../../support/history/a-keeper.ts';
 import { aSharedId, broken } from '../../support/history/a-shared-id.ts';
-import { noise } from '../../support/history/test-system.ts';
+import { isHistoryCall, noise } from '../../support/history/test-system.ts';
+import type { Call } from '../../support/memory-dynamodb/interception.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
 
 type Keeper = Awaited<ReturnType<typeof aKeeper>>;
@@ -72,18 +73,25 @@ it('an event stays if only a removed `id` function gave it the ID of the one tha
   expect([code, k.seen.length, (await k.parked()).length]).toEqual([2, 1, 1]);
 });
 
-it('an event stays if a removed `id` option gave its ID to the payload that was applied', async () => {
-  const k = await aSharedId();
-  const provider = hmac({ ...SHOP, uniqueIds: true });
-  k.deploySources(defineSources({ shop: { provider, id: () => 'e1', on: { paid: broken } } }));
-  for (const n of [2, 1]) await k.deliver(`e${n}`, 'paid', { n });
-  k.deploySources(defineSources({ shop: { provider, on: { paid: k.ok } } }));
-  await k.redrive();
+it.each([true, false])(
+  'an event stays if a removed `id` option gave its ID to the applied payload (readable: %s)',
+  async (isReadable) => {
+    const k = await aSharedId();
+    const provider = hmac({ ...SHOP, uniqueIds: true });
+    k.deploySources(defineSources({ shop: { provider, id: () => 'e1', on: { paid: broken } } }));
+    for (const n of [2, 1]) await k.deliver(`e${n}`, 'paid', { n });
+    k.deploySources(defineSources({ shop: { provider, on: { paid: k.ok } } }));
+    await k.redrive();
+    const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
+    const readsPayload = (call: Call) =>
+      isHistoryCall(call) && call.name === 'GetItemCommand' && !('ProjectionExpression' in call.input);
+    k.stage.intercept((call) => (!isReadable && readsPayload(call) ? { before: denied } : undefined));
 
-  const { code } = await k.redrive();
+    const { code } = await k.redrive();
 
-  expect([code, k.seen, (await k.parked()).length]).toEqual([2, [2], 1]);
-});
+    expect([code, k.seen, (await k.parked()).length]).toEqual([2, [2], 1]);
+  },
+);
 
 it('a payload of another type stays', async () => {
   const k = await aKeeper({ uniqueIds: true });
