@@ -18,10 +18,10 @@ import { payloadOf } from './stored-payload.ts';
 /** A deployed definition has no functions. These presets split a batch, or name its entries, with some. */
 const WITH_CODE: Readonly<Record<string, () => AnyPreset>> = { adyen, meta, twilio, twitch };
 
-function withCode(provider: AnyPreset): AnyPreset {
-  const hasCode = provider.id.some((location) => 'derive' in location);
-  return (hasCode ? WITH_CODE[provider.name]?.() : undefined) ?? provider;
-}
+const hasCode = ({ id }: AnyPreset): boolean => id.some((location) => 'derive' in location);
+
+const withCode = (provider: AnyPreset): AnyPreset =>
+  (hasCode(provider) ? WITH_CODE[provider.name]?.() : undefined) ?? provider;
 
 /** Returns the function that gives the preset of a source, a tenant's source or a repair, if it is still deployed. */
 export async function readProviders({
@@ -60,8 +60,10 @@ export async function identifyEntries(
 ): Promise<readonly EntryIdentity[] | undefined> {
   const parsed = await parsePayload(stored, provider);
   const preset = withCode(provider);
+  // The functions of a user's own preset are not deployed, so its entries are recognized by their hashes alone.
+  const readable = preset === provider && hasCode(provider) ? { id: [] } : preset;
   return (parsed && entriesOf(provider, parsed.value))?.map((body, itemIndex) => {
-    const id = idAt(preset, {}, body);
+    const id = idAt(readable, {}, body);
     return { id: id && inboxEventId(id), hash: entryHashOf({ itemIndex, body }) };
   });
 }

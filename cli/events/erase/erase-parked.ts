@@ -1,5 +1,6 @@
 /** Erases events from the bucket of parked work. It runs before history is erased, which has the hashes of their bodies. */
 
+import type { DeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import { findSettled } from '../../../lambda/keep/settled.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { printable, shellWord } from '../../base/printable.ts';
@@ -26,9 +27,9 @@ export async function eraseCopies(
 ): Promise<boolean> {
   const hashes = [...otherHashes, ...events.flatMap(({ record, inbox }) => [record?.bodyHash, inbox?.row.bodyHash])];
   const own = new Set(events.flatMap(keysOf));
-  const others = (await eraseBodies(await deployment.parked(), hashes, isInParked !== undefined, isInParked)).filter(
-    (key) => !own.has(key),
-  );
+  const hasEntry = isInParked && ((deadLetter: DeadLetter) => isInParked(deadLetter, own));
+  const needing = await eraseBodies(await deployment.parked(), hashes, hasEntry !== undefined, hasEntry);
+  const others = needing.filter((key) => !own.has(key));
   noteNeededBodies(terminal, others);
   return others.length === 0;
 }

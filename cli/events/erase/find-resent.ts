@@ -1,4 +1,5 @@
 /** Finds the other stored bodies that contain the selected events, because their provider has resent them. */
+import { objectPrefixOf } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../../lambda/core/repair.ts';
 import { bodyHashOf, type DeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import { groupBy } from '../../base/group-by.ts';
@@ -6,7 +7,8 @@ import { readProviders } from '../../records/batch-entries.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
 import { nameOf } from '../../records/report.ts';
-import { findOrphanedCopies } from './find-orphans.ts';
+import { findOrphanedCopies, isInFlight, listBodies, prefixOf } from './find-orphans.ts';
+import { createEntryMatcher, type EntryMatcher } from './match-entries.ts';
 import { type BatchSearch, searchBatches } from './search-batches.ts';
 
 export interface Resent {
@@ -14,8 +16,8 @@ export interface Resent {
   readonly bodyIds: ReadonlyMap<string, readonly string[]>;
   /** What could not be searched. */
   readonly gaps: readonly string[];
-  /** Whether another event's parked batch contains a selected entry. Absent if no entry is selected. */
-  readonly isInParked: ((deadLetter: DeadLetter) => Promise<boolean>) | undefined;
+  /** Whether another event's parked batch contains an entry with one of the keys. Absent if no entry is selected. */
+  readonly isInParked: ((deadLetter: DeadLetter, keys: ReadonlySet<string>) => Promise<boolean>) | undefined;
 }
 
 export const isBatchEntry = ({ record, inbox }: KnownEvent): boolean =>
@@ -25,28 +27,41 @@ export const isBatchEntry = ({ record, inbox }: KnownEvent): boolean =>
 export const bodiesOf = (event: KnownEvent, { bodyIds }: Pick<Resent, 'bodyIds'>): readonly string[] =>
   [event.record?.bodyId ?? [], bodyIds.get(summaryOf(event).key) ?? []].flat();
 
-export async function findResent(services: HistoryServices, events: readonly KnownEvent[]): Promise<Resent> {
-  const searches = new Map<string, BatchSearch>();
-  const bySource = groupBy(events.filter(isBatchEntry), (event) => originalSource(summaryOf(event).source));
-  for (const [source, entries] of bySource)
-    searches.set(source, await searchBatches(services, source, (await readProviders(services))(source), entries));
+/** @param isBehind Whether history may lack recent records. */
+export async function findResent(
+  services: HistoryServices,
+  events: readonly KnownEvent[],
+  isBehind: boolean,
+): Promise<Resent> {
+  const entries = events.filter(isBatchEntry);
+  const matchers = new Map<string, EntryMatcher>();
+  for (const [source, own] of groupBy(entries, (event) => originalSource(summaryOf(event).source)))
+    matchers.set(source, await createEntryMatcher(services, (await readProviders(services))(source), own));
 
-  const found = groupBy(
-    [...searches.values()].flatMap(({ found }) => found),
-    ({ key }) => key,
+  // The search of batches also finds the copies of an entry's own batch.
+  const others = events.flatMap(({ record }) =>
+    record?.bodyId === undefined || typeof record.itemIndex === 'number' ? [] : record,
   );
-  const bodies = events.map((event) => {
-    const { key } = summaryOf(event);
-    const resent = (found.get(key) ?? []).map(({ bodyId }) => bodyId);
-    return { key, resent, all: resent.concat(event.record?.bodyId ?? []) };
-  });
-  const copiesOf = await findOrphanedCopies(services, new Set(bodies.flatMap(({ all }) => all)));
+  const prefixes = [...[...matchers.keys()].map(objectPrefixOf), ...others.map(({ bodyId = '' }) => prefixOf(bodyId))];
+  const listedAt = services.clock.now();
+  const stored = await listBodies(services, new Set(prefixes));
+  const { found, unsearched } = await searchBatches(services, matchers, entries, stored);
+  const copies = await findOrphanedCopies(services, others, stored);
+
+  // A batch without a record may be about to get those of other customers' events.
+  const isPending = ({ isOrphan, bodyId }: BatchSearch['found'][number]): boolean =>
+    isOrphan && (isBehind || isInFlight(bodyId, listedAt));
+  const byKey = groupBy([...found.filter((each) => !isPending(each)), ...copies], ({ key }) => key);
   return {
-    bodyIds: new Map(bodies.map(({ key, resent, all }) => [key, [...new Set([...resent, ...all.flatMap(copiesOf)])]])),
-    gaps: describeGaps([...searches.values()].flatMap(({ unsearched }) => unsearched)),
-    isInParked: searches.size === 0 ? undefined : createIsInParked(services, searches),
+    bodyIds: new Map([...byKey].map(([key, bodies]) => [key, [...new Set(bodies.map(({ bodyId }) => bodyId))]])),
+    gaps: [...describeGaps(unsearched), ...(found.some(isPending) ? [PENDING] : [])],
+    isInParked: matchers.size === 0 ? undefined : createIsInParked(services, matchers),
   };
 }
+
+const PENDING =
+  'A batch that repeats a selected event is not erased, because history has not recorded its other events yet. ' +
+  "In a few minutes, repeat this command with the erased events' IDs.";
 
 const describeGaps = (unsearched: BatchSearch['unsearched']): readonly string[] =>
   [...groupBy(unsearched, ({ why }) => why)].map(([why, same]) => {
@@ -59,20 +74,25 @@ const describeGaps = (unsearched: BatchSearch['unsearched']): readonly string[] 
 
 function createIsInParked(
   { deployment }: HistoryServices,
-  searches: ReadonlyMap<string, BatchSearch>,
+  matchers: ReadonlyMap<string, EntryMatcher>,
 ): NonNullable<Resent['isInParked']> {
-  /** The entries of a parked batch share its body, which is read once. */
-  const positions = new Map<string, readonly number[]>();
-  return async (deadLetter) => {
+  /** The selected keys in each body, with their positions. The entries of a parked batch share its body, which is read once. */
+  const bodies = new Map<string, readonly { readonly key: string; readonly position: number }[]>();
+  return async (deadLetter, keys) => {
     if (deadLetter.kind !== 'event') return false;
     const { envelope } = deadLetter;
-    const search = envelope.itemIndex === undefined ? undefined : searches.get(originalSource(envelope.source));
-    if (search === undefined) return false;
+    const matcher = envelope.itemIndex === undefined ? undefined : matchers.get(originalSource(envelope.source));
+    if (matcher === undefined) return false;
     const id = `${envelope.source}#${bodyHashOf(deadLetter)}`;
-    const bytes = positions.has(id) ? undefined : await (await deployment.parked()).readBody(deadLetter);
-    if (bytes !== undefined)
-      positions.set(id, await search.positionsIn({ ...envelope, body: { kind: 'inline', bytes } }));
+    const bytes = bodies.has(id) ? undefined : await (await deployment.parked()).readBody(deadLetter);
+    if (bytes !== undefined) {
+      const entries = (await matcher.entriesIn({ ...envelope, body: { kind: 'inline', bytes } })) ?? [];
+      bodies.set(
+        id,
+        entries.flatMap((entry, position) => matcher.keysOf(entry).map((key) => ({ key, position }))),
+      );
+    }
     // The parked entry itself is an event of its own, whatever ID its provider gave it.
-    return positions.get(id)?.some((position) => position !== envelope.itemIndex) === true;
+    return bodies.get(id)?.some(({ key, position }) => keys.has(key) && position !== envelope.itemIndex) === true;
   };
 }

@@ -1,121 +1,113 @@
 /**
- * Searches one source's batches for resent entries. An entry's record refers only to the batch in which it first arrived,
- * and a later batch is stored for its other entries. So every batch must be read.
+ * Searches history for resent entries. An entry's record refers only to the batch in which it first arrived, and a later
+ * batch is stored for its other entries. So every batch of its source must be read.
  */
-import { isBodyEventId } from '../../../lambda/core/inbox/inbox-key.ts';
-import { withoutDigest } from '../../../lambda/core/inbox/shared-id.ts';
-import { objectPrefixOf } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { objectPrefixOf, withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import type { HistoryRecord } from '../../../lambda/extensions/history/records/history-record.ts';
-import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
-import type { LoadedPayload, StoredEvent } from '../../aws/operator-history.ts';
-import { groupBy } from '../../base/group-by.ts';
-import { type EntryIdentity, identifyEntries } from '../../records/batch-entries.ts';
+import type { LoadedPayload } from '../../aws/operator-history.ts';
+import type { EntryIdentity } from '../../records/batch-entries.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
-import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
 import { searchHistory } from '../../records/search-history.ts';
-import { listBodies } from './find-orphans.ts';
+import { prefixOf } from './find-orphans.ts';
 import { inGroups } from './in-groups.ts';
+import type { EntryMatcher } from './match-entries.ts';
 
 export interface BatchSearch {
   /** Each other body that contains a selected entry, with that entry's key. */
-  readonly found: readonly { readonly bodyId: string; readonly key: string }[];
+  readonly found: readonly { readonly bodyId: string; readonly key: string; readonly isOrphan: boolean }[];
   /** One event of each batch that could not be searched. */
   readonly unsearched: readonly { readonly key: string; readonly why: string }[];
-  /** The positions of selected entries in any body of the source. */
-  positionsIn(stored: StoredEvent): Promise<readonly number[]>;
 }
 
-/** @param source With its tenant, if it has one. */
+/** The entries of one body that may be copies of selected ones, by position. */
+interface Hits {
+  readonly matcher: EntryMatcher;
+  readonly entries: Map<number, EntryIdentity>;
+  isOrphan: boolean;
+}
+
+/**
+ * @param matchers By source, with its tenant if it has one.
+ * @param stored The IDs of those sources' bodies, including any without a record.
+ */
 export async function searchBatches(
   services: HistoryServices,
-  source: string,
-  provider: AnyPreset | undefined,
+  matchers: ReadonlyMap<string, EntryMatcher>,
   selected: readonly KnownEvent[],
+  stored: readonly string[],
 ): Promise<BatchSearch> {
-  const entriesIn = async (loaded: LoadedPayload) =>
-    typeof loaded === 'string' || provider === undefined ? undefined : identifyEntries(loaded, provider);
-  const wanted = await identifySelected(services, selected, entriesIn);
-  const [byHash, byId] = [groupBy(wanted, ({ hash }) => hash), groupBy(wanted, ({ id }) => id)];
-  /** The hashes of the entries that became other events, although their provider gave them a selected entry's ID. */
-  const others = new Set<string | undefined>();
-  function keysOf({ id, hash }: EntryIdentity): readonly string[] {
-    const equal = hash === undefined ? undefined : byHash.get(hash);
-    return (equal ?? (id === undefined || others.has(hash) ? undefined : byId.get(id)) ?? []).map(({ key }) => key);
-  }
-  const hitsIn = (entries: readonly EntryIdentity[] = []): Map<number, EntryIdentity> =>
-    new Map([...entries.entries()].filter(([, entry]) => keysOf(entry).length > 0));
-
-  const hits = new Map<string, Map<number, EntryIdentity>>();
+  const hits = new Map<string, Hits>();
   const unsearched: BatchSearch['unsearched'][number][] = [];
-  async function examine(bodyId: string, loaded: LoadedPayload, record?: HistoryRecord): Promise<void> {
-    const entries = await entriesIn(loaded);
-    const inBody = hitsIn(entries);
-    if (inBody.size > 0) hits.set(bodyId, inBody);
-    const why = record && whyUnsearched(record, loaded, provider, entries);
+  const selectedKeys = new Set(selected.map((event) => summaryOf(event).key));
+  const seen = new Set(selected.map(({ record }) => record?.bodyId));
+
+  async function examine(source: string, bodyId: string, loaded: LoadedPayload, record?: HistoryRecord): Promise<void> {
+    const matcher = matchers.get(source);
+    if (matcher === undefined) return;
+    const all = await matcher.entriesIn(loaded);
+    const entries = new Map([...(all ?? []).entries()].filter(([, entry]) => matcher.keysOf(entry).length > 0));
+    if (entries.size > 0) hits.set(bodyId, { matcher, entries, isOrphan: true });
+    const why = record && whyUnsearched(record, loaded, matcher, all);
     if (record !== undefined && why !== undefined) unsearched.push({ key: record.key, why });
   }
 
-  const seen = new Set(selected.map(({ record }) => record?.bodyId));
-  for await (const { events } of searchHistory(services, { source })) {
-    const records = events
-      .map(({ record }) => record)
-      .filter(({ key, itemIndex }) => itemIndex !== undefined && splitKey(key).source === source);
-    const unread = records.filter(({ bodyId }) => bodyId !== undefined && !seen.has(bodyId) && seen.add(bodyId));
-    const load = await services.history.loadMany(unread);
-    for await (const _ of inGroups(unread, async (record) => examine(record.bodyId ?? '', await load(record), record)));
-    // An entry that has its own record is not a resend.
-    for (const { bodyId = '', itemIndex } of records) {
-      const inBody = hits.get(bodyId);
-      if (typeof itemIndex !== 'number' || inBody?.has(itemIndex) !== true) continue;
-      others.add(inBody.get(itemIndex)?.hash);
-      inBody.delete(itemIndex);
+  /** An entry that has its own record is not a resend. */
+  function excludeOwn({ record: { key, bodyId = '', itemIndex, erased }, inbox }: RecordedEvent): void {
+    if (erased !== undefined && !selectedKeys.has(key))
+      matchers.get(splitKey(key).source)?.exclude(inbox?.row.entryHash);
+    const inBody = hits.get(bodyId);
+    if (inBody === undefined) return;
+    inBody.isOrphan = false;
+    if (typeof itemIndex !== 'number' || !inBody.entries.has(itemIndex)) return;
+    inBody.matcher.exclude(inBody.entries.get(itemIndex)?.hash);
+    inBody.entries.delete(itemIndex);
+  }
+
+  // One search covers all tenants of a source, because each search reads the keys of all events.
+  const sources = [...matchers.keys()];
+  for (const source of sources.length === 1 ? sources : new Set<string>(sources.map(withoutTenant))) {
+    for await (const page of searchHistory(services, { source })) {
+      const events = page.events.filter(
+        ({ record }) => record.itemIndex !== undefined && matchers.has(splitKey(record.key).source),
+      );
+      const unread = events
+        .map(({ record }) => record)
+        .filter(({ bodyId }) => bodyId !== undefined && !seen.has(bodyId) && seen.add(bodyId));
+      const load = await services.history.loadMany(unread);
+      const examineRecord = async (record: HistoryRecord): Promise<void> =>
+        examine(splitKey(record.key).source, record.bodyId ?? '', await load(record), record);
+      for await (const _ of inGroups(unread, examineRecord));
+      for (const event of events) excludeOwn(event);
     }
   }
-  const prefix = objectPrefixOf(source);
-  const orphans = await listBodies(services, (id) => id.slice(0, id.lastIndexOf('/')) === prefix && !seen.has(id));
-  for await (const _ of inGroups(orphans, async (id) => examine(id, await loadOrphan(services, source, id))));
 
-  return {
-    found: [...hits].flatMap(([bodyId, inBody]) =>
-      [...inBody.values()].flatMap(keysOf).map((key) => ({ bodyId, key })),
-    ),
-    unsearched,
-    positionsIn: async (stored) => [...hitsIn(await entriesIn(stored)).keys()],
-  };
-}
-
-/** An erased event has no payload. Its row still has its hash, and its ID is the provider's unless its source changed it. */
-async function identifySelected(
-  { history }: HistoryServices,
-  selected: readonly KnownEvent[],
-  entriesIn: (loaded: LoadedPayload) => Promise<readonly EntryIdentity[] | undefined>,
-): Promise<readonly (EntryIdentity & { readonly key: string })[]> {
-  async function identifyBatch(batch: readonly KnownEvent[]) {
-    const first = batch[0]?.record;
-    const entries = first?.bodyId && (await entriesIn(await (await history.loadMany([first]))(first)));
-    return batch.map((event) => {
-      const { key, eventId } = summaryOf(event);
-      const position = event.record?.itemIndex;
-      const hash = event.inbox?.row.entryHash ?? (isBodyEventId(eventId) ? eventId.slice(5, 21) : undefined);
-      const entry = entries && typeof position === 'number' ? entries[position] : undefined;
-      return { key, ...(entry ?? { id: withoutDigest(eventId), hash }) };
-    });
+  const sourceOf = new Map(sources.map((source) => [objectPrefixOf(source), source]));
+  async function examineUnseen(bodyId: string): Promise<void> {
+    const source = sourceOf.get(prefixOf(bodyId));
+    if (source === undefined || seen.has(bodyId)) return;
+    await examine(source, bodyId, await loadOrphan(services, source, bodyId));
+    // Its records may have been written during the search.
+    if (hits.has(bodyId))
+      for await (const { events } of searchHistory(services, { bodyId })) events.forEach(excludeOwn);
   }
-  const identities: (EntryIdentity & { readonly key: string })[] = [];
-  const batches = [...groupBy(selected, ({ record }) => record?.bodyId).values()];
-  for await (const batch of inGroups(batches, identifyBatch)) for (const each of batch) identities.push(each);
-  return identities;
+  for await (const _ of inGroups(stored, examineUnseen));
+
+  const found = [...hits].flatMap(([bodyId, { matcher, entries, isOrphan }]) =>
+    [...entries.values()].flatMap(matcher.keysOf).map((key) => ({ bodyId, key, isOrphan })),
+  );
+  return { found, unsearched };
 }
 
 function whyUnsearched(
   { itemIndex }: HistoryRecord,
   loaded: LoadedPayload,
-  provider: AnyPreset | undefined,
+  { hasDefinition }: EntryMatcher,
   entries: readonly EntryIdentity[] | undefined,
 ): string | undefined {
   if (typeof loaded === 'string') return loaded === 'damaged' ? 'the payload is damaged' : undefined;
-  if (provider === undefined) return "the source's definition is not available";
+  if (!hasDefinition) return "the source's definition is not available";
   // A batch that is recorded as a whole may never have had entries.
   const isSplit = typeof itemIndex !== 'number' || entries?.[itemIndex] !== undefined;
   return isSplit ? undefined : 'the source no longer splits it in the same way';

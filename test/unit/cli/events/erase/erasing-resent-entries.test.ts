@@ -83,6 +83,45 @@ describe('an entry that was resent in another batch', () => {
     },
   );
 
+  it('is told apart from such an entry that was erased', async () => {
+    const m = await anUntaggedMailer();
+    deployBatch(m, undefined, true);
+    const bob = { ...other('a'), customer: 'cus_bob' };
+    await deliver(m, [ann], [bob]);
+    await m.run(erase('batch a-cus_bob'));
+    await deliver(m, [bob, other('e')]);
+
+    await m.run(erase('--tag cus_ann'));
+
+    expect(await statesIn(m)).toMatchObject({ 'batch#a-cus_ann': 'processed erased', 'batch#e-cus_e': 'processed' });
+  });
+
+  it("is found by its hash if its preset derives IDs in the user's code", async () => {
+    const m = await anUntaggedMailer();
+    deployBatch(m, { ...shopPreset({ batch: '$' }), id: [{ derive: (body) => Object(body).id }] });
+    await deliver(m, [ann], [other('c'), ann]);
+    const source = decodeSource(encodeSource((await m.deployment.sources())?.get('batch') ?? expect.fail()));
+    m.deploySources(new Map([['batch', source ?? expect.fail()]]));
+
+    expect([(await m.run(erase('batch a'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+
+  it.each(['--complete', ''])(
+    "holds up none of the customer's other events if its batch is parked, with `%s`",
+    async (flag) => {
+      const k = await aKeeper();
+      await deliver(k, [ann, other('c', 'broken')], [{ ...ann, id: 'a2' }]);
+
+      await k.run(erase('--tag cus_ann', `--whole-batch ${flag}`));
+
+      expect(await statesIn(k)).toEqual({
+        'batch#a': 'processed',
+        'batch#a2': 'processed erased',
+        'batch#c': 'parked',
+      });
+    },
+  );
+
   it('is not held up by such an entry that is parked, and has no record', async () => {
     const k = await aKeeper();
     deployBatch(k, undefined, true);
@@ -188,6 +227,7 @@ describe('an entry that was resent in another batch', () => {
       const run = async () => (await k.run(erase('--tag cus_ann', flag))).code;
 
       expect([await run(), await run()]).toEqual([2, 2]);
+      expect((await k.run(erase('--tag cus_ann', flag))).notes).toContain('Run the command again');
       await k.run('dlq discard --id c --reason test --yes');
       expect([await run(), await statesIn(k)]).toMatchObject([0, { 'batch#a': 'processed erased' }]);
     },
@@ -231,6 +271,23 @@ describe('an entry that was resent in another batch', () => {
     await damage(m, 'batch#a');
 
     expect([(await m.run(erase('batch a'))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+
+  it('is searched for once, however many tenants are selected', async () => {
+    const h = await aTenantLedger();
+    h.release('first', { provider: hmac({ ...SHOP, batch: '$' }) });
+    await h.postBoth([paid('1001')]).then(() => h.pass(1));
+    const partitions: string[] = [];
+    h.stage.intercept(({ input }) => void partitions.push(Object(input).ExpressionAttributeValues?.[':partition']?.S));
+
+    await h.run(erase('--source ledger --type paid', '--whole-batch'));
+
+    // The selection itself also reads the events.
+    expect(partitions.filter((each) => ['other#0', 'bodies#0'].includes(each)).sort()).toEqual([
+      'bodies#0',
+      'other#0',
+      'other#0',
+    ]);
   });
 
   it("is erased from its tenant's batches, and not from those of another tenant", async () => {
