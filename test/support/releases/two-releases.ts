@@ -18,7 +18,7 @@ import { aMailer } from '../history/a-mailer.ts';
 import { HISTORY_QUEUE } from '../history/test-system.ts';
 import { HISTORY_CONFIG } from '../history-table.ts';
 import { EVENTS, MAX_ATTEMPTS } from '../receiver.ts';
-import { loadBundle } from './bundles.ts';
+import { loadBundle, loadEarlierRuntime } from './bundles.ts';
 
 export const CURRENT = {
   ...api,
@@ -164,7 +164,14 @@ export async function twoReleases(application: Application, options?: Parameters
   const sources = application.sources?.(CURRENT);
   if (sources !== undefined) stack.deploySources(sources);
   const on = (runtime: Runtime, changes?: Application) => releaseOn(stack, runtime, { ...application, ...changes });
-  return { ...stack, on, current: on(CURRENT), previous: on(loadBundle('runtime')) };
+  return {
+    ...stack,
+    on,
+    current: on(CURRENT),
+    previous: on(loadBundle('runtime')),
+    /** Release 0.23.1, which can have left data but no longer runs beside the current code. */
+    earlier: () => on(loadEarlierRuntime()),
+  };
 }
 
 /** A write that adds to one of the balances that `balances()` returns. */

@@ -98,7 +98,7 @@ describe("Twitch's Drops", () => {
   it.each([
     ['failed', 'inline', [['d1', 'd2']]],
     ['only queued', 'queued', [['d1'], ['d2']]],
-  ])('of a message that the previous release %s are each applied once', async (_state, process, expected) => {
+  ])('of a message that 0.23.1 %s are each applied once', async (_state, process, expected) => {
     const seen: string[][] = [];
     let isDown = true;
     const grant: Handler<{ events: { id: string }[] }> = async ({ body }) => {
@@ -107,7 +107,7 @@ describe("Twitch's Drops", () => {
     };
     const h = await oneSource((r) => ({ provider: r.twitch(), process, on: { '*': grant } }));
     const message = drops('m1', 'd1', 'd2');
-    await h.previous.deliver('shop', message.body, message);
+    await h.earlier().deliver('shop', message.body, message);
     isDown = false;
 
     await h.result();
@@ -140,16 +140,16 @@ describe.each(CHANGED)('%s', (_name, define, sent) => {
   it.each<[string, object]>([
     ['legacyIds: false', { legacyIds: false }],
     ['an id function', { id: ({ id }: { id: string }) => `acme:${id}` }],
-  ])('is a duplicate after the previous release applied it, with %s', async (_option, options) => {
+  ])('is a duplicate after 0.23.1 applied it, with %s', async (_option, options) => {
     const h = await oneSource((r) => ({ ...define(r), ...options }));
 
-    await h.send(h.previous, sent);
+    await h.send(h.earlier(), sent);
     await h.send(h.current, sent);
 
     expect(await h.result()).toEqual(applied(1));
   });
 
-  it('continues the steps of a row that the previous release left failed', async () => {
+  it('continues the steps of a row that 0.23.1 left failed', async () => {
     const api = { isDown: true, calls: 0 };
     const handle: Handler = async (event, work) => {
       await work.step('call', async () => void api.calls++);
@@ -157,7 +157,7 @@ describe.each(CHANGED)('%s', (_name, define, sent) => {
       return count(event, work);
     };
     const h = await oneSource((r) => ({ ...define(r), on: { '*': handle } }));
-    await h.send(h.previous, sent);
+    await h.send(h.earlier(), sent);
     api.isDown = false;
 
     await h.send(h.current, sent);
@@ -165,9 +165,9 @@ describe.each(CHANGED)('%s', (_name, define, sent) => {
     expect([await h.result(), api.calls]).toEqual([applied(1), 1]);
   });
 
-  it("is applied once if a retry overtakes the previous release's queued message", async () => {
+  it('is applied once if a retry overtakes a message that 0.23.1 queued', async () => {
     const h = await oneSource((r) => ({ ...define(r), process: 'queued' }));
-    await h.previous.deliver('shop', sent.body, sent);
+    await h.earlier().deliver('shop', sent.body, sent);
     h.queues.receive(EVENTS, hours(1));
 
     await h.send(h.current, sent);
@@ -182,7 +182,7 @@ describe.each(CHANGED)('%s', (_name, define, sent) => {
 describe('history', () => {
   it.each(CHANGED)('does not store %s again after an erasure under its former ID', async (_name, define, sent) => {
     const h = await oneSource((r) => ({ ...define(r), process: 'queued' }));
-    await h.send(h.previous, sent);
+    await h.send(h.earlier(), sent);
     const [{ eventId }] = await h.json('events list');
     await h.run('events erase shop', eventId, '--reason', 'test', '--yes');
 
@@ -193,7 +193,7 @@ describe('history', () => {
 
   it.each(CHANGED)('keeps one record of %s that is retried after the upgrade', async (_name, define, sent) => {
     const h = await oneSource((r) => ({ ...define(r), process: 'queued' }));
-    await h.send(h.previous, sent);
+    await h.send(h.earlier(), sent);
     const [{ eventId }] = await h.json('events list');
 
     await h.send(h.current, sent, sent);
@@ -206,9 +206,9 @@ describe('history', () => {
     expect(left.filter((item) => item['record'] !== undefined || !isDue(item[HISTORY.indexSortKey]?.S))).toEqual([]);
   });
 
-  it("keeps the retry's record if the previous release kept none", async () => {
+  it("keeps the retry's record if 0.23.1 kept none", async () => {
     const h = await oneSource((r) => ({ provider: r.postmark(), process: 'queued', history: false }));
-    await h.send(h.previous, click);
+    await h.send(h.earlier(), click);
 
     await h.send(
       h.redefine((r) => ({ provider: r.postmark(), process: 'queued' })),
@@ -223,7 +223,7 @@ describe('history', () => {
     ['large', noise(30_000)],
   ])('keeps one record and one %s body of a queued event that gets its current ID', async (_size, note) => {
     const h = await oneSource((r) => ({ provider: r.postmark(), process: 'queued' }));
-    await h.previous.deliver('shop', { ...(click.body as object), note });
+    await h.earlier().deliver('shop', { ...(click.body as object), note });
 
     await h.current.work();
     const events = await h.json('events list');
@@ -243,7 +243,7 @@ describe('history', () => {
     const h = await oneSource((r) => ({ provider: r.postmark(), process: 'queued', history: false }));
     const change = { RecordType: 'SubscriptionChange', MessageID: 'm1', Recipient: 'ann@example.com', ChangedAt: AT };
     for (const MessageStream of ['first', 'second'])
-      await h.previous.deliver('shop', { ...change, MessageStream, SuppressSending: true });
+      await h.earlier().deliver('shop', { ...change, MessageStream, SuppressSending: true });
     const tags = ({ body }: { body: unknown }) => [Object(body).MessageStream];
     await h.redefine((r) => ({ provider: r.postmark(), on: { Open: note }, unhandled: 'park', tags })).work();
     const erased = h.parked().find(({ body }) => 'bytes' in body && Buffer.from(body.bytes).includes(stream));
@@ -271,13 +271,12 @@ describe('history', () => {
   });
 });
 
-it("the previous release's worker leaves the Drops of one message to the current one", async () => {
+it("the previous release's worker applies each Drop of a current message once", async () => {
   const h = await oneSource((r) => ({ provider: r.twitch(), process: 'queued' }));
   const { body, ...sending } = drops('m1', 'd1', 'd2');
   await h.current.deliver('shop', body, sending);
 
   await h.previous.work();
 
-  expect([await h.balances(), h.parked()]).toEqual([{}, []]);
   expect(await h.result()).toEqual(applied(2));
 });

@@ -46,10 +46,10 @@ describe.each<[string, Partial<HmacOptions>, (event: object) => object]>([
     expect(await h.result(h.redefine(shop({ ...options, id: ['$.eventId', 'body-hash'] })))).toEqual(applied(1));
   });
 
-  it('is a duplicate if the previous release applied it under its hash', async () => {
+  it('is a duplicate if 0.23.1 applied it under its hash', async () => {
     const h = await oneSource(misspelled);
 
-    await h.send(h.previous, sent(1));
+    await h.send(h.earlier(), sent(1));
     await h.send(h.current, sent(1));
 
     expect(await h.result()).toEqual(applied(1));

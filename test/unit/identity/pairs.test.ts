@@ -276,10 +276,10 @@ it('an ordinary event and its duplicate need as many requests as in the previous
   expect(await requestsOf('current')).toEqual(await requestsOf('previous'));
 });
 
-describe('after the previous release applied the first delivery,', () => {
+describe.each(['the previous release', '0.23.1'])('after %s applied the first delivery,', (release) => {
   async function upgrade([, preset, first, ...others]: Case) {
     const h = await oneSource((runtime) => ({ provider: preset(runtime) }));
-    await h.send(h.previous, first ?? expect.fail());
+    await h.send(release === '0.23.1' ? h.earlier() : h.previous, first ?? expect.fail());
     await h.send(h.current, ...others);
     return h.result();
   }

@@ -6,7 +6,7 @@ import { SHOP } from '../../support/flows/a-receiver.ts';
 import { noise } from '../../support/history/test-system.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { EVENTS } from '../../support/receiver.ts';
-import { loadBundle } from '../../support/releases/bundles.ts';
+import { loadEarlierRuntime } from '../../support/releases/bundles.ts';
 import { applied, count, oneSource, SECOND_PARKED, SECRET, type Sent } from '../../support/releases/one-source.ts';
 import { addTo } from '../../support/releases/two-releases.ts';
 
@@ -143,9 +143,9 @@ describe('a second event', () => {
     expect([...h.stored.keys()].filter((key) => key.includes('-'))).toEqual([]);
   });
 
-  it("leaves the previous release's record of the first one finished", async () => {
+  it("leaves 0.23.1's record of the first one finished", async () => {
     const h = await oneSource((r) => ({ provider: r.hmac(SHOP), process: 'queued' }));
-    const inline = h.on(loadBundle('runtime'), {
+    const inline = h.on(loadEarlierRuntime(), {
       sources: (r) => r.defineSources({ shop: { provider: r.hmac(SHOP), on: { paid: count } } }),
     });
     await h.send(inline, { body: { id: 1, type: 'paid' } });
@@ -209,12 +209,12 @@ describe('a second event', () => {
     expect([await h.balances(), h.calls.length]).toEqual([{ 1: 1, 2: 1 }, 2]);
   });
 
-  it("is not applied again after the previous release applied it to the first one's failed row", async () => {
+  it("is not applied again after 0.23.1 applied it to the first one's failed row", async () => {
     const h = await aShop();
     h.failing.add(1);
     await h.send(h.current, A);
 
-    await h.send(h.previous, B);
+    await h.send(h.earlier(), B);
     await h.send(h.current, B);
 
     expect(await h.balances()).toEqual({ 2: 1 });
@@ -244,8 +244,7 @@ describe('a second event', () => {
 
       const commits = Object.values(await h.balances());
       expect(new Set(commits), `seed ${seed}`).toEqual(new Set([1]));
-      // The previous release still drops a second event that it meets first.
-      if (!hasPrevious) expect([commits, h.calls.length, parked], `seed ${seed}`).toEqual([[1, 1], 2, []]);
+      expect([commits, h.calls.length, parked], `seed ${seed}`).toEqual([[1, 1], 2, []]);
     }
   });
 });

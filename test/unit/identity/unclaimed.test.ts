@@ -59,9 +59,9 @@ describe('an ignored event whose ID another event has', () => {
     expect(await h.json('events list')).toMatchObject([{ status: 'processed' }, { status: 'processed' }]);
   });
 
-  it.each(['previous release', 'no history'])("is kept if the first one's record is from: %s", async (kind) => {
+  it.each(['0.23.1', 'no history'])("is kept if the first one's record is from: %s", async (kind) => {
     const h = await anOrderBook();
-    const first = kind === 'no history' ? h.redefine((r) => ({ provider: r.hmac(SHOP), history: false })) : h.previous;
+    const first = kind === 'no history' ? h.redefine((r) => ({ provider: r.hmac(SHOP), history: false })) : h.earlier();
     await h.send(first, order('paid'));
 
     await h.send(h.paidOnly, order('refunded'));

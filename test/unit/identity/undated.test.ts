@@ -42,7 +42,7 @@ describe('an event with an ID and no time', () => {
   it("keeps a shared row, so that it is not applied under the first event's ID", async () => {
     const h = await oneSource((r) => ({ provider: r.hmac(SHOP) }));
     const [paid, refunded] = [{ body: { id: 1, type: 'paid' } }, { body: { id: 1, type: 'refunded' } }];
-    await h.send(h.previous, paid);
+    await h.send(h.earlier(), paid);
     await h.send(h.current, refunded);
     await h.run('dlq redrive --all --process-ambiguous --yes').then(h.current.work);
 

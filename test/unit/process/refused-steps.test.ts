@@ -108,7 +108,7 @@ it('a resend runs a handler that threw Permanent after its steps had finished', 
 it.each([
   ['a failed call waits for a redrive', { cause: new Error('504') }, 1],
   ['no cause runs after a resend', {}, 2],
-])('an event that the previous release parked for a Permanent with %s', async (_case, options, afterResends) => {
+])('an event that 0.23.1 parked for a Permanent with %s', async (_case, options, afterResends) => {
   let calls = 0;
   const h = await twoReleases({
     sources(api) {
@@ -117,7 +117,7 @@ it.each([
       return api.defineSources({ ledger: { provider: api.hmac(SHOP), on: { paid } } });
     },
   });
-  await h.previous.deliver('ledger', { id: 'e1', type: 'paid' });
+  await h.earlier().deliver('ledger', { id: 'e1', type: 'paid' });
 
   for (let resends = 0; resends < 2; resends += 1) {
     await h.current.deliver('ledger', { id: 'e1', type: 'paid' });

@@ -1,4 +1,4 @@
-/** The previous release gives an `alsoOnce` name a TTL, and the current one does not. Both run during a deployment. */
+/** Release 0.23.1 gave an `alsoOnce` name a TTL, and later ones do not. The previous release runs during a deployment. */
 import { expect, it } from 'vitest';
 import { createInboxStore } from '../../../lambda/adapters/dynamodb/inbox-store.ts';
 import { days } from '../../../lambda/core/time.ts';
@@ -15,25 +15,28 @@ const paid: Handler = async (event, work) => {
   await credit(1)(event, work);
 };
 
-async function aPaymentBy(release: 'previous' | 'current') {
+async function aPaymentBy(release: 'earlier' | 'current') {
   const h = await twoReleases({
     sources: ({ defineSources, hmac }) => defineSources({ ledger: { provider: hmac(SHOP), on: { paid } } }),
   });
-  await h[release].deliver('ledger', { id: 'first', type: 'paid' });
+  await (release === 'earlier' ? h.earlier() : h.current).deliver('ledger', { id: 'first', type: 'paid' });
   return h;
 }
 
-it.each([1, 15])('the previous release skips a twin of a current name on day %i', async (day) => {
+it.each([
+  [1, 'superseded'],
+  [15, 'parked'],
+])('the previous release does not apply a twin of a current name on day %i', async (day, status) => {
   const h = await aPaymentBy('current');
   h.clock.advance(days(day));
 
   await h.previous.deliver('ledger', { id: 'twin', type: 'paid' });
 
   expect(await h.balances()).toEqual({ first: 1 });
-  expect(await h.json('inbox show ledger twin')).toMatchObject([{ status: 'superseded' }]);
+  expect(await h.json('inbox show ledger twin')).toMatchObject([{ status }]);
 });
 
-it.each(['previous', 'current'] as const)(
+it.each(['earlier', 'current'] as const)(
   'the previous release does not apply a parked late twin of a name that the %s one took',
   async (release) => {
     const h = await aPaymentBy(release);
@@ -48,7 +51,7 @@ it.each(['previous', 'current'] as const)(
 );
 
 it('keeping a name that TTL has just deleted creates no partial row', async () => {
-  const h = await aPaymentBy('previous');
+  const h = await aPaymentBy('earlier');
   const inbox = createInboxStore(h.stage.client, TABLES);
   const row = (await inbox.read(NAME)) ?? expect.fail();
   const deleted = { ...row, key: 'also:#deleted' };

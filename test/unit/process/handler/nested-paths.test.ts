@@ -93,7 +93,7 @@ it.each([
   expect([reads, h.outcomes.some(({ kind }) => kind === 'processed')]).toEqual([expected, commits]);
 });
 
-it('a path that the previous release recorded with a step stops only a handler that still reads it', async () => {
+it('a path that 0.23.1 recorded with a step stops only a handler that still reads it', async () => {
   let [name, isDown, calls] = ['purse.cents', true, 0];
   const paid: Handler = async (event, work) => {
     await adding49(name)(event, work);
@@ -104,7 +104,7 @@ it('a path that the previous release recorded with a step stops only a handler t
     sources: (api) => api.defineSources({ ledger: { provider: api.hmac(SHOP), on: { paid } } }),
   });
   await h.stage.put('accounts', ITEM);
-  await h.previous.deliver('ledger', { id: 'e1', type: 'paid' });
+  await h.earlier().deliver('ledger', { id: 'e1', type: 'paid' });
   isDown = false;
   await h.current.pass(hours(1));
   expect(await h.stage.items('accounts')).toEqual([ITEM]);
