@@ -2,6 +2,7 @@
  * Sends one event repeatedly, signing each delivery as its provider would.
  */
 
+import { mapConcurrently } from '../../lambda/core/chunks.ts';
 import type { Post } from '../../lambda/core/http.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, epochMs, seconds, toEpochSeconds } from '../../lambda/core/time.ts';
@@ -48,7 +49,6 @@ export interface SendResult {
  */
 export async function send(plan: SendPlan, { post, clock, onResponse }: SendDeps): Promise<SendResult> {
   const replaced = new Set<string>();
-  let begun = 0;
   let unexpected = 0;
   let unreachable: string | undefined;
 
@@ -87,15 +87,10 @@ export async function send(plan: SendPlan, { post, clock, onResponse }: SendDeps
     }
   }
 
-  async function sendInTurn(): Promise<void> {
-    while (begun < plan.times && unreachable === undefined) {
-      begun += 1;
-      await sendWithRetries(begun);
-    }
-  }
-
-  const lanes = Math.min(plan.concurrency, plan.times);
-  await Promise.all(Array.from({ length: lanes }, sendInTurn));
+  const numbers = Array.from({ length: plan.times }, (_, index) => index + 1);
+  await mapConcurrently(numbers, plan.concurrency, async (n) => {
+    if (unreachable === undefined) await sendWithRetries(n);
+  });
   return { unexpected, unreachable, replaced: [...replaced] };
 }
 

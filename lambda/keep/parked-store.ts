@@ -21,6 +21,7 @@
  */
 
 import type { ObjectStore } from '../adapters/s3/body-store.ts';
+import { chunksOf } from '../core/chunks.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import { isStored, type StoredBody, unpackBody } from '../core/queue/envelope.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
@@ -74,8 +75,8 @@ export function createParkedStore(objects: ObjectStore, bucket: string) {
 
   /** Yields the items' dead letters in order and in pages. An item that has been deleted since the listing is omitted. */
   async function* loadPages(items: readonly ParkedItem[]): AsyncGenerator<readonly DeadLetter[], undefined> {
-    for (let n = 0; n < items.length; n += READS_AT_ONCE) {
-      const page = await Promise.all(items.slice(n, n + READS_AT_ONCE).map(load));
+    for (const chunk of chunksOf(items, READS_AT_ONCE)) {
+      const page = await Promise.all(chunk.map(load));
       yield page.filter((deadLetter) => deadLetter !== undefined);
     }
   }

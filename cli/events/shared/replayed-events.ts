@@ -5,6 +5,8 @@
  * If they were listed under their old release, a script that passes the list to `replay` or `repair` would apply them
  * twice. Even a replay that wrote nothing is not repaired automatically, because another may have corrected its item.
  */
+
+import { chunksOf } from '../../../lambda/core/chunks.ts';
 import { MAX_KEYS_AT_ONCE } from '../../../lambda/core/inbox/inbox-record.ts';
 import { isRepairSource } from '../../../lambda/core/repair.ts';
 import { type EpochMs, epochMs, toIso } from '../../../lambda/core/time.ts';
@@ -60,9 +62,7 @@ export function createReplayedEvents(services: HistoryServices, filter: EventFil
     lines: () => [...replays.keys()].map((key) => `Replayed: ${nameOf(splitKey(key))}`),
     async countWrites() {
       const counts = { idle: 0, wrote: 0, unknown: 0 };
-      const keys = [...replays.keys()];
-      for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
-        const page = keys.slice(n, n + MAX_KEYS_AT_ONCE);
+      for (const page of chunksOf([...replays.keys()], MAX_KEYS_AT_ONCE)) {
         const recorded = await services.history.readManyEffects(page).catch(unavailable);
         for (const key of page) {
           const { writes, omitted } = recorded?.get(key)?.find(({ token }) => token === replays.get(key)?.token) ?? {};

@@ -1,4 +1,5 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
+import { mapConcurrently } from '../../core/chunks.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { BodyStore } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
@@ -79,18 +80,13 @@ async function sendInBatches(
   messages: readonly string[],
   groups: readonly string[],
 ): Promise<readonly boolean[]> {
-  const accepted = messages.map(() => false);
-  const batches = toBatches(messages.entries(), ([_, message]) => Buffer.byteLength(message)).values();
-  const sender = async (): Promise<void> => {
-    for (const batch of batches) {
-      const results = await sendBatch(
-        client,
-        url,
-        batch.map(([n, body]) => ({ MessageBody: body, MessageGroupId: groups[n] })),
-      );
-      for (const [at, [n]] of batch.entries()) accepted[n] = results[at]?.kind === 'sent';
-    }
-  };
-  await Promise.all(Array.from({ length: BATCHES_AT_ONCE }, sender));
-  return accepted;
+  const batches = toBatches(messages.entries(), ([_, message]) => Buffer.byteLength(message));
+  const results = await mapConcurrently(batches, BATCHES_AT_ONCE, (batch) =>
+    sendBatch(
+      client,
+      url,
+      batch.map(([n, body]) => ({ MessageBody: body, MessageGroupId: groups[n] })),
+    ),
+  );
+  return results.flat().map(({ kind }) => kind === 'sent');
 }

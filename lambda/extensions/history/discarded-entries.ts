@@ -1,5 +1,6 @@
 /** Finds the discards that a claim would not find, such as those of a batch's entries, which have their own records. */
 import type { InboxStore } from '../../adapters/dynamodb/inbox-store.ts';
+import { mapConcurrently } from '../../core/chunks.ts';
 import { OncehookError, withDenial } from '../../core/errors.ts';
 import type { InboundEvent } from '../../core/event.ts';
 import { inboxKey } from '../../core/inbox/inbox-key.ts';
@@ -26,17 +27,13 @@ export async function omitDiscarded(
   deps: DiscardDeps,
   entries: readonly InboundEvent[],
 ): Promise<readonly InboundEvent[]> {
-  const discarded: boolean[] = [];
   try {
-    for (let n = 0; n < entries.length; n += READS_AT_ONCE) {
-      const group = entries.slice(n, n + READS_AT_ONCE);
-      discarded.push(...(await Promise.all(group.map((entry) => isDiscarded(deps, entry)))));
-    }
+    const discarded = await mapConcurrently(entries, READS_AT_ONCE, (entry) => isDiscarded(deps, entry));
+    return entries.filter((_, n) => discarded[n] === false);
   } catch (cause) {
     const message = `cannot check the batch for discarded entries: ${withDenial(summarise(cause).name, cause)}`;
     throw new OncehookError('STORE_UNAVAILABLE', message, { retryable: true, cause });
   }
-  return entries.filter((_, n) => discarded[n] === false);
 }
 
 /** Whether an operator has discarded this delivery and erased its event. It is `false` if history is unreadable. */

@@ -3,6 +3,8 @@
  * passes itself to its private `handler`, and the connection later calls its `resolve` or `reject`. Versions 3 and 4
  * both work this way.
  */
+
+import { chunksOf } from '../../../core/chunks.ts';
 import { fieldsOf, memberAt } from '../../../core/unknown-value.ts';
 
 /** Receives a query when it is awaited. */
@@ -89,10 +91,9 @@ export async function settle(pool: Sql, query: PendingQuery, send: () => Promise
   try {
     const result = await send();
     const rows = Array.isArray(result) && query.cursorFn !== undefined ? result : [];
-    const size = query.cursorRows || rows.length;
-    for (let start = 0; start < rows.length; start += size) {
+    for (const chunk of chunksOf(rows, query.cursorRows || rows.length)) {
       query.active = true;
-      if ((await query.cursorFn?.(rows.slice(start, start + size))) === pool.CLOSE) break;
+      if ((await query.cursorFn?.(chunk)) === pool.CLOSE) break;
     }
     query.resolve(result);
   } catch (error) {
