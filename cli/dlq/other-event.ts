@@ -4,12 +4,12 @@
  */
 
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
-import { type EventTraits, isAnotherEvent, traitsOf } from '../../lambda/core/inbox/shared-id.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { precedesClaim } from '../../lambda/core/queue/wait-state.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import type { HistoryRecord } from '../../lambda/extensions/history/records/history-record.ts';
 import { readOwnRecord } from '../../lambda/extensions/history/records/shared-record.ts';
+import { type EventTraits, isAnotherEvent, traitsOf } from '../../lambda/identity/shared-id.ts';
 import { bodyHashOf, type DeadLetter, NO_MESSAGE } from '../../lambda/keep/dead-letter.ts';
 import { comparePayload } from '../../lambda/keep/settled.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';

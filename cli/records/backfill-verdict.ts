@@ -2,7 +2,7 @@ import type { Sources } from '../../lambda/authoring/source.ts';
 import { withTenants } from '../../lambda/authoring/tenant-sources.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import type { HistoryRecord } from '../../lambda/extensions/history/records/history-record.ts';
-import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { ruleFor } from '../../lambda/identity/rule-for.ts';
 import type { HistoryServices } from './event-services.ts';
 import { splitKey } from './event-summary.ts';
 

@@ -2,6 +2,7 @@
 import { entryHashOf, inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
+import { readBody } from '../../lambda/identity/parse-body.ts';
 import { adyen } from '../../lambda/providers/adyen.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-id.ts';
@@ -9,7 +10,6 @@ import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { meta } from '../../lambda/providers/meta.ts';
 import { twilio } from '../../lambda/providers/twilio.ts';
 import { twitch } from '../../lambda/providers/twitch.ts';
-import { readBody } from '../../lambda/receive/parse-body.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
 import { unavailable } from '../base/expected-error.ts';
 import type { HistoryServices } from './event-services.ts';

@@ -5,8 +5,8 @@ import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { indexKeysOf } from '../../lambda/extensions/history/records/timeline.ts';
+import { hasChangedRules, ID_RULE } from '../../lambda/identity/id-rule.ts';
 import { hasPlaceholder } from '../../lambda/providers/engine/event-id.ts';
-import { hasChangedRules, ID_RULE } from '../../lambda/upgrade/event-ids.ts';
 import type { IndexEntry } from '../aws/operator-history.ts';
 import { unavailable } from '../base/expected-error.ts';
 import { matchesSource, type SourceFilter } from '../base/source-filter.ts';
@@ -75,7 +75,7 @@ export async function attentionEntries(
   }));
 }
 
-/** Whether an event with another ID can have continued this row; see `lambda/upgrade/earlier-rows.ts`. */
+/** Whether an event with another ID can have continued this row; see `lambda/identity/earlier-rows.ts`. */
 function mayHaveEarlierId({ eventId, idRule }: InboxRow, source: Source | undefined): boolean {
   if (source === undefined) return true;
   if (source.history === false) return false;

@@ -1,6 +1,6 @@
 import { unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { asOriginal } from '../../lambda/core/repair.ts';
-import { inflate } from '../../lambda/receive/inflate.ts';
+import { inflate } from '../../lambda/identity/inflate.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
 
 export interface EventPayload extends Pick<StoredEvent, 'headers'> {

@@ -2,11 +2,11 @@
 import { isUtf8 } from 'node:buffer';
 import { decodeTextFile } from '../../lambda/core/encoding/text-file.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
+import { readBody } from '../../lambda/identity/parse-body.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { typesAt } from '../../lambda/providers/engine/read-location.ts';
-import { readBody } from '../../lambda/receive/parse-body.ts';
 import { describeInvalidJson } from './json-body.ts';
 import { setFields } from './set-fields.ts';
 

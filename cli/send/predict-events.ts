@@ -1,7 +1,7 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import type { InboundEvent } from '../../lambda/core/event.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
-import { identify } from '../../lambda/receive/identify.ts';
+import { identify } from '../../lambda/identity/identify.ts';
 
 interface Prediction {
   readonly events: readonly InboundEvent[];

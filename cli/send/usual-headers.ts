@@ -1,11 +1,11 @@
 /** Sample values of the headers that a provider's real deliveries always have. Routes and the vendors' SDKs require some of them. */
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { type EpochMs, toEpochSeconds, toIso } from '../../lambda/core/time.ts';
+import { readBody } from '../../lambda/identity/parse-body.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { textAt } from '../../lambda/providers/engine/read-location.ts';
 import { writeTimestamp } from '../../lambda/providers/engine/sign.ts';
-import { readBody } from '../../lambda/receive/parse-body.ts';
 
 type Headers = Readonly<Record<string, string>>;
 

@@ -67,7 +67,7 @@ export interface InboundEvent {
   readonly fingerprint?: Fingerprint | undefined;
 }
 
-/** What separates an event from another with the same ID; see `inbox/shared-id.ts`. */
+/** What separates an event from another with the same ID; see `identity/shared-id.ts`. */
 export interface Fingerprint {
   /** 16 hex digits. */
   readonly digest: string;
@@ -75,11 +75,14 @@ export interface Fingerprint {
   readonly field?: string | undefined;
   /** Whether another value in that field proves another event. */
   readonly isProof?: boolean | undefined;
-  /** Whether the event only announces another; see `work/check-placeholder.ts`. */
+  /** Whether the event only announces another; see `identity/check-placeholder.ts`. */
   readonly isPlaceholder?: boolean | undefined;
   /** The type of the preset's placeholders, if it has any. */
   readonly placeholderType?: string | undefined;
 }
+
+/** The `field` of a fingerprint that covers the event's type and its whole body. */
+export const WHOLE_BODY = 'body';
 
 /** Says that another event holds an event's ID. */
 export interface IdTaken {

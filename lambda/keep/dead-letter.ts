@@ -1,13 +1,13 @@
 import { readMessage } from '../consume/read-message.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
-import { sharedIdOf } from '../core/inbox/shared-id.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import { type Envelope, isStored, unpackBody } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { correctedToken } from '../core/repair.ts';
 import type { EpochMs } from '../core/time.ts';
+import { sharedIdOf } from '../identity/shared-id.ts';
 
 /** The DLQs, by their source queues. */
 export const DLQ_NAMES = ['events', 'outbox', 'deliveries'] as const;

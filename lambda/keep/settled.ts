@@ -4,8 +4,8 @@ import { isDiscarded } from '../core/inbox/claim-verdict.ts';
 import type { ListedRow } from '../core/inbox/inbox-record.ts';
 import { type InboxRow, isExpired, isFinished, storedType } from '../core/inbox/inbox-row.ts';
 import { isDiscardedCopy } from '../core/inbox/message-verdict.ts';
-import { ANY_PAYLOAD } from '../core/queue/payload-name.ts';
 import type { EpochMs } from '../core/time.ts';
+import { ANY_PAYLOAD } from '../identity/payload-name.ts';
 import { bodyHashOf, type DeadLetter, rowKeysOf } from './dead-letter.ts';
 import type { ParkedStore } from './parked-store.ts';
 

@@ -11,10 +11,9 @@ import { AMBIGUOUS_ID, type InboxRow } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import type { Slot } from '../core/queue/wait-state.ts';
+import { hasChangedRules, hasLongerIds, lookUpLongerId } from '../identity/id-rule.ts';
+import type { IdentifiedDelivery } from '../identity/identify.ts';
 import { hasPlaceholder } from '../providers/engine/event-id.ts';
-import type { IdentifiedDelivery } from '../receive/identify.ts';
-import { hasChangedRules, lookUpLongerId } from './event-ids.ts';
-import { hasLongerIds } from './longer-id.ts';
 
 /**
  * Whether the envelope's ID or types may come from an earlier version of the ID rule. Whole batches are excluded,

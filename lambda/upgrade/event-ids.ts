@@ -2,7 +2,7 @@
  * Computes the IDs that earlier releases gave an event.
  *
  * IDs are stored data, so the way they are derived (the ID rule) has a version, which all presets share. A preset's
- * own changes are in `preset-id-rules.ts` and `longer-id.ts`. These changes apply to all presets:
+ * own changes are in `preset-id-rules.ts` and `identity/id-rule.ts`. These changes apply to all presets:
  *
  * 1. Commit f4b8760. Placeholders such as `null` were IDs. An event without an ID had the hash of the body and its
  *    position.
@@ -16,19 +16,14 @@
 import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
 import { bodyEventId, inboxEventId } from '../core/inbox/inbox-key.ts';
+import type { Entry, IdContext, Ids } from '../identity/id-context.ts';
+import { hasChangedRules, ID_RULE, longerIdFor, lookUpLongerId } from '../identity/id-rule.ts';
 import { findEvents } from '../providers/engine/batch.ts';
 import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-id.ts';
-import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
-import type { Entry, IdContext } from '../receive/id-context.ts';
 import { formerIdOf } from './former-ids.ts';
-import { longerIdOf } from './longer-id.ts';
 
-/** The version of the current ID rule. */
-export const ID_RULE = 3;
 const EARLIER_VERSIONS = [2, 1];
-
-export type Ids = Pick<InboundEvent, 'eventId' | 'idRule' | 'earlierIds'>;
 
 /** How the current rule identifies an entry. */
 interface Current {
@@ -39,21 +34,6 @@ interface Current {
   contentId(): string;
   /** Applies the source's own `id` function. Returns `undefined` if that fails. */
   override(event: Pick<IdentifiableEvent, 'id' | 'type' | 'body'>): string | undefined;
-}
-
-/** Whether earlier releases may have identified or classified the preset's events differently. */
-export const hasChangedRules = ({ earlierIdRules, batch, classify }: AnyPreset): boolean =>
-  earlierIdRules !== undefined || batch !== undefined || classify !== undefined;
-
-/** The ID that replaces the usual one, if the event has one. A preset with changed rules gives none. */
-export const longerIdFor = ({ id, provider }: Source, body: unknown): string | undefined =>
-  id === undefined && !hasChangedRules(provider) ? longerIdOf(provider, body) : undefined;
-
-/** The longer ID as an earlier ID, for an event that has another one, but may have a row under the longer ID. */
-export function lookUpLongerId(provider: AnyPreset, eventId: string, body: unknown): EarlierId | undefined {
-  const longer = hasChangedRules(provider) ? undefined : longerIdOf(provider, body);
-  if (longer === undefined || inboxEventId(longer) === eventId) return undefined;
-  return { eventId: inboxEventId(longer), idRule: ID_RULE, onOtherBody: 'duplicate' };
 }
 
 /** The event's ID, and its earlier IDs where they differ. */

@@ -1,7 +1,7 @@
 /**
  * The IDs that 0.23.1 gave some events, and that were replaced because they held personal data, changed with each retry or
  * were unsigned. A former ID is always looked up, even with `legacyIds: false`, which a source may have set before it had
- * any. An unfinished row continues under it, but nothing creates one; see `work/check-id.ts`.
+ * any. An unfinished row continues under it, but nothing creates one; see `identity/check-id.ts`.
  */
 import type { InboundEvent } from '../core/event.ts';
 import { idAt } from '../providers/engine/event-id.ts';

@@ -2,7 +2,7 @@ import { isPlaceholder } from '../authoring/placeholder.ts';
 import type { Source } from '../authoring/source.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
-import type { Opened } from '../work/open-envelope.ts';
+import type { Opened } from '../identity/open-envelope.ts';
 
 /**
  * Whether an earlier release let this placeholder take over the row of discarded content, which has no message left. The

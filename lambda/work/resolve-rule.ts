@@ -3,7 +3,7 @@ import type { SourceRule } from '../core/handler/handler.ts';
 import type { RuleLimit } from '../core/handler/rate-limit.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import { isRepairSource, originalSource } from '../core/repair.ts';
-import { ruleFor } from '../receive/rule-for.ts';
+import { ruleFor } from '../identity/rule-for.ts';
 
 /** What the deployed configuration says about a queued event. Its source or rule may have been removed. */
 export interface ResolvedRule {

@@ -6,10 +6,9 @@ import type { Clock, Telemetry } from '../core/ports.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { type WaitState, withParked } from '../core/queue/wait-state.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
+import type { IdentifiedDelivery, RecordOutcomes } from '../identity/identify.ts';
+import { isWanted, toFirstEnvelope } from '../identity/rule-for.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
-import type { IdentifiedDelivery } from '../receive/identify.ts';
-import type { RecordOutcomes } from '../receive/receive-events.ts';
-import { isWanted, toFirstEnvelope } from '../receive/rule-for.ts';
 import { wasQueuedAsOneEvent } from '../upgrade/envelope.ts';
 
 export interface SplitBatchDeps {

@@ -1,8 +1,8 @@
 /** Names the parked work that may be the customer's, although a complete erasure cannot select it. */
 import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
-import { sharedIdOf } from '../../../lambda/core/inbox/shared-id.ts';
 import type { Envelope } from '../../../lambda/core/queue/envelope.ts';
 import { isCurrent } from '../../../lambda/extensions/history/records/history-record.ts';
+import { sharedIdOf } from '../../../lambda/identity/shared-id.ts';
 import type { DeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { plural, printable, shellWord } from '../../base/printable.ts';

@@ -1,6 +1,6 @@
 /** Recognizes the selected entries of one source in any of its batches. */
 import { isBodyEventId } from '../../../lambda/core/inbox/inbox-key.ts';
-import { withoutDigest } from '../../../lambda/core/inbox/shared-id.ts';
+import { withoutDigest } from '../../../lambda/identity/shared-id.ts';
 import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
 import type { LoadedPayload } from '../../aws/operator-history.ts';
 import { groupBy } from '../../base/group-by.ts';

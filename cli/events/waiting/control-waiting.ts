@@ -17,12 +17,12 @@
 import { hasUniqueIds } from '../../../lambda/authoring/unique-ids.ts';
 import type { InboxRow } from '../../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
-import { ANY_PAYLOAD } from '../../../lambda/core/queue/payload-name.ts';
 import { encodeRetryMessage } from '../../../lambda/core/queue/retry-message.ts';
 import { forDeadLetter } from '../../../lambda/core/queue/wait-state.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { type HistoryRecord, withExpiry } from '../../../lambda/extensions/history/records/history-record.ts';
+import { ANY_PAYLOAD } from '../../../lambda/identity/payload-name.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import { unavailable } from '../../base/expected-error.ts';
 import type { ActionResult } from '../../base/views.ts';

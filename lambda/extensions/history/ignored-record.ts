@@ -9,7 +9,7 @@ import { isFinished } from '../../core/inbox/inbox-row.ts';
 import type { Chance, Clock } from '../../core/ports.ts';
 import { fromEnvelope } from '../../core/queue/envelope.ts';
 import { epochMs } from '../../core/time.ts';
-import { checkEarlierIds } from '../../upgrade/earlier-rows.ts';
+import { checkEarlierIds } from '../../identity/earlier-rows.ts';
 import type { HistoryChange } from './records/history-change.ts';
 import type { HistoryRecord } from './records/history-record.ts';
 

@@ -8,10 +8,10 @@
  * The records under second IDs are written first, and each write can be repeated, so a crash loses no payload or tombstone.
  */
 import { OncehookError } from '../../core/errors.ts';
-import { secondIdOf } from '../../core/inbox/shared-id.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
 import { precedesClaim } from '../../core/queue/wait-state.ts';
+import { secondIdOf } from '../../identity/shared-id.ts';
 import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { StoredPayload } from './adapters/history-item.ts';
 import type { HistoryTable } from './adapters/history-table.ts';

@@ -8,7 +8,7 @@ import type { ListedRow } from '../../core/inbox/inbox-record.ts';
 import { stateOf } from '../../core/inbox/row-state.ts';
 import { checksOrderAtCommit } from '../../core/inbox/store-capabilities.ts';
 import { type EpochMs, toIso } from '../../core/time.ts';
-import { isWanted } from '../../receive/rule-for.ts';
+import { isWanted } from '../../identity/rule-for.ts';
 
 /** In the order of the summary line. */
 export const RECONCILE_STATUSES = [

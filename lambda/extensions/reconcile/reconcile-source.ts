@@ -12,7 +12,7 @@ import { once } from '../../core/once.ts';
 import type { Invocation } from '../../core/ports.ts';
 import { between, hours } from '../../core/time.ts';
 import { oneLine, UserError } from '../../core/user-error.ts';
-import { isKeptWithoutRule } from '../../receive/rule-for.ts';
+import { isKeptWithoutRule } from '../../identity/rule-for.ts';
 import type { ApiKeys } from './adapters/api-keys.ts';
 import type { ReconcileTelemetry } from './adapters/reconcile-telemetry.ts';
 import { chooseApi, lookBackOf } from './choose-api.ts';

@@ -10,8 +10,8 @@ import { type ListedRow, MAX_KEYS_AT_ONCE } from '../../core/inbox/inbox-record.
 import type { Clock } from '../../core/ports.ts';
 import { type EpochMs, seconds } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
-import { identify } from '../../receive/identify.ts';
-import { isKeptWithoutRule, isWanted } from '../../receive/rule-for.ts';
+import { identify } from '../../identity/identify.ts';
+import { isKeptWithoutRule, isWanted } from '../../identity/rule-for.ts';
 import type { Period, ProviderApi, SentEvent } from './apis/provider-api.ts';
 import { type Coverage, coverageOf } from './coverage.ts';
 import type { Endpoints } from './endpoint.ts';

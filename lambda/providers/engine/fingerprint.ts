@@ -1,7 +1,7 @@
-/** Computes what separates two events that have one ID. Fingerprints are stored data; see `core/inbox/shared-id.ts`. */
+/** Computes what separates two events that have one ID. Fingerprints are stored data; see `identity/shared-id.ts`. */
 import type { Fingerprint, InboundEvent } from '../../core/event.ts';
+import { WHOLE_BODY } from '../../core/event.ts';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
-import { WHOLE_BODY } from '../../core/inbox/shared-id.ts';
 import { isRecord } from '../../core/unknown-value.ts';
 import { withoutPath } from './body-path.ts';
 import { idAt } from './event-id.ts';

@@ -15,7 +15,7 @@ import { decodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
 import type { Environment } from '../../../lambda/environment.ts';
 import type { WorkParts } from '../../../lambda/function-parts.ts';
-import { ruleFor } from '../../../lambda/receive/rule-for.ts';
+import { ruleFor } from '../../../lambda/identity/rule-for.ts';
 import { OUTSIDE_WRITE } from '../gateway/outside-write.ts';
 import { WORK_TIMEOUT_MS } from '../testing/config.ts';
 import { createRecorder } from '../testing/recorder.ts';

@@ -8,7 +8,7 @@ import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { toRepairEnvelope } from '../../../lambda/core/repair.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
-import { ruleFor } from '../../../lambda/receive/rule-for.ts';
+import { ruleFor } from '../../../lambda/identity/rule-for.ts';
 import { QUEUES } from './config.ts';
 import type { Queues } from './queues.ts';
 import { validateRepairOptions } from './validate-options.ts';

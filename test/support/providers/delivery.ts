@@ -1,7 +1,7 @@
 import { defineSources, type Source } from '../../../lambda/authoring/define-sources.ts';
 import type { InboundEvent } from '../../../lambda/core/event.ts';
+import { type Identified, identify } from '../../../lambda/identity/identify.ts';
 import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
-import { type Identified, identify } from '../../../lambda/receive/identify.ts';
 import { T0 } from '../manual-clock.ts';
 
 /** The parts of a delivery that determine its event IDs. */

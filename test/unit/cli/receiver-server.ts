@@ -4,8 +4,8 @@ import { verify as verifyGithub } from '@octokit/webhooks-methods';
 import { Webhook } from 'standardwebhooks';
 import Stripe from 'stripe';
 import { epochMs } from '../../../lambda/core/time.ts';
+import { identify } from '../../../lambda/identity/identify.ts';
 import { verifySignature } from '../../../lambda/providers/engine/signature.ts';
-import { identify } from '../../../lambda/receive/identify.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../../packages/local/base/loopback-server.ts';
 import { sources } from '../../support/three-sources.ts';
 

@@ -2,8 +2,8 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import { type Envelope, toEnvelope } from '../../../lambda/core/queue/envelope.ts';
+import { createOpenEnvelope } from '../../../lambda/identity/open-envelope.ts';
 import { hmac } from '../../../lambda/oncehook.ts';
-import { createOpenEnvelope } from '../../../lambda/work/open-envelope.ts';
 import { anEvent } from '../../support/events.ts';
 
 const provider = hmac({ header: 'x-signature', batch: '$', id: '$.id', type: '$.type', redelivers: true });

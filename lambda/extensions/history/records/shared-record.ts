@@ -1,5 +1,5 @@
 /**
- * Keeps apart the records of two events that have one ID; see `core/inbox/shared-id.ts`.
+ * Keeps apart the records of two events that have one ID; see `identity/shared-id.ts`.
  *
  * Either can reach history before the inbox has decided which of them keeps the ID. Until then, the record describes the
  * one that created it. The holder of the row then takes the record, and the other event gets its own under its second ID.
@@ -7,7 +7,7 @@
  */
 import { DEFAULT_TYPE, type Holder } from '../../../core/event.ts';
 import type { InboxRow } from '../../../core/inbox/inbox-row.ts';
-import { type EventTraits, isAnotherEvent, secondIdOf, traitsOf } from '../../../core/inbox/shared-id.ts';
+import { type EventTraits, isAnotherEvent, secondIdOf, traitsOf } from '../../../identity/shared-id.ts';
 import type { HistoryChange } from './history-change.ts';
 import { type HistoryRecord, withExpiry } from './history-record.ts';
 

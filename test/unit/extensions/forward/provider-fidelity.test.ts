@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeSource, encodeSource } from '../../../../lambda/authoring/source-snapshot.ts';
+import { ruleFor } from '../../../../lambda/identity/rule-for.ts';
 import {
   type AnyPreset,
   awsSns,
@@ -23,7 +24,6 @@ import {
   twitch,
   zoom,
 } from '../../../../lambda/oncehook.ts';
-import { ruleFor } from '../../../../lambda/receive/rule-for.ts';
 import { testReceiver } from '../../../../packages/local/testing/test-receiver.ts';
 import { aForwarder, attemptOf, publicUrlFor, SECRET } from '../../../support/flows/a-forwarder.ts';
 

@@ -4,9 +4,11 @@
  * An unusable entry of a batch does not affect the others and does not fail the request, because a retry would bring the same
  * entry. It is parked with the whole delivery, which has an ID of its own for that purpose.
  */
+
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
+import type { EventOutcome } from '../core/outcome.ts';
 import { isRecord } from '../core/unknown-value.ts';
 import { MAX_COPIED_FIELDS, MAX_EVENTS } from '../providers/engine/batch.ts';
 import { repeatedHeader } from '../providers/engine/event-id.ts';
@@ -45,6 +47,12 @@ export type Identified =
   | { readonly kind: 'too-large' }
   /** `reason` is only logged. */
   | { readonly kind: 'malformed'; readonly reason: string };
+
+/** Reports the outcomes of a delivery's events to the history. Never rejects. */
+export type RecordOutcomes = (
+  source: Source,
+  outcomes: readonly { readonly event: InboundEvent; readonly outcome: EventOutcome }[],
+) => Promise<void>;
 
 /** The fields that all events of a delivery share. */
 type Delivery = Pick<

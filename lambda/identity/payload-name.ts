@@ -1,5 +1,5 @@
-import type { InboundEvent } from '../event.ts';
-import { entryHashOf } from '../inbox/inbox-key.ts';
+import type { InboundEvent } from '../core/event.ts';
+import { entryHashOf } from '../core/inbox/inbox-key.ts';
 
 /** The payload name of every event whose source never gives two events one ID. */
 export const ANY_PAYLOAD = '*';

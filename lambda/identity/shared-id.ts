@@ -15,14 +15,13 @@
  *
  * After a crash between the mark and the move, the delivery is unacknowledged or its message returns, and it moves then.
  */
-import type { EarlierId, Fingerprint, Holder, IdTaken, InboundEvent } from '../event.ts';
-import { type FailureSummary, summarise } from '../failure.ts';
-import type { EpochMs } from '../time.ts';
-import { entryHashOf } from './inbox-key.ts';
-import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished, storedType } from './inbox-row.ts';
 
-/** The `field` of a fingerprint that covers the event's type and its whole body. */
-export const WHOLE_BODY = 'body';
+import type { EarlierId, Fingerprint, Holder, IdTaken, InboundEvent } from '../core/event.ts';
+import { WHOLE_BODY } from '../core/event.ts';
+import { type FailureSummary, summarise } from '../core/failure.ts';
+import { entryHashOf } from '../core/inbox/inbox-key.ts';
+import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished, storedType } from '../core/inbox/inbox-row.ts';
+import type { EpochMs } from '../core/time.ts';
 
 /** `another` is proven, and `doubt` may still be a changed retry. */
 type HolderVerdict = 'same' | 'doubt' | 'another';

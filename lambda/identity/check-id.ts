@@ -10,10 +10,10 @@ import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import { isRepairSource } from '../core/repair.ts';
-import { lacksId } from '../receive/rule-for.ts';
-import { checkEarlierIds } from '../upgrade/earlier-rows.ts';
 import { mayHaveFormerId } from '../upgrade/event-ids.ts';
+import { checkEarlierIds } from './earlier-rows.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
+import { lacksId } from './rule-for.ts';
 
 interface CheckIdDeps {
   readonly open: OpenEnvelope;

@@ -13,12 +13,12 @@ import type { BodyStore } from '../core/ports.ts';
 import { type Envelope, fromEnvelope, isStored, type UnpackedBody, unpackBody } from '../core/queue/envelope.ts';
 import { encodedType } from '../core/queue/envelope-codec.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
-import { receiptIn } from '../receive/event-id.ts';
-import { type IdentifiedDelivery, identify } from '../receive/identify.ts';
-import { inflate } from '../receive/inflate.ts';
-import { parseBody } from '../receive/parse-body.ts';
-import { withTraits } from '../receive/second-event.ts';
 import { hashesUrl, needsUpgrade, upgradeEnvelope } from '../upgrade/envelope.ts';
+import { receiptIn } from './event-id.ts';
+import { type IdentifiedDelivery, identify } from './identify.ts';
+import { inflate } from './inflate.ts';
+import { parseBody } from './parse-body.ts';
+import { withTraits } from './second-event.ts';
 
 export type Opened =
   | { readonly kind: 'event'; readonly event: InboundEvent }

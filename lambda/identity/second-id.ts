@@ -1,5 +1,5 @@
 /**
- * Gives an event without a handler its second ID, if another event holds the first; see `core/inbox/shared-id.ts`.
+ * Gives an event without a handler its second ID, if another event holds the first; see `identity/shared-id.ts`.
  *
  * Such an event is parked without a claim. Under the first ID, a discard of its dead letter would stop the other event.
  */
@@ -8,12 +8,12 @@ import type { Source } from '../authoring/source.ts';
 import { OncehookError } from '../core/errors.ts';
 import type { Holder, InboundEvent } from '../core/event.ts';
 import { type DedupWindow, expiryOf, keepsRow } from '../core/inbox/dedup-window.ts';
-import { checkHolder } from '../core/inbox/shared-id.ts';
 import type { Clock } from '../core/ports.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
-import { ruleFor } from '../receive/rule-for.ts';
-import { secondEvent } from '../receive/second-event.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
+import { ruleFor } from './rule-for.ts';
+import { secondEvent } from './second-event.ts';
+import { checkHolder } from './shared-id.ts';
 
 interface SecondIdDeps {
   readonly inbox: Pick<InboxStore, 'read' | 'markShared'>;

@@ -19,3 +19,5 @@ export interface IdContext extends Pick<InboundEvent, 'headers' | 'receivedAt'> 
 }
 
 export type Entry = Pick<InboundEvent, 'body' | 'types' | 'itemIndex' | 'occurredAt'>;
+
+export type Ids = Pick<InboundEvent, 'eventId' | 'idRule' | 'earlierIds'>;

@@ -85,7 +85,7 @@ export function missingTypeError({ provider }: Source, { types }: Routing): Fail
   return { name: 'MissingType', message };
 }
 
-/** Whether the event is identified by a hash only because its ID was not found; see `work/check-id.ts`. */
+/** Whether the event is identified by a hash only because its ID was not found; see `identity/check-id.ts`. */
 export const lacksId = (source: Source, event: InboundEvent): boolean =>
   isBodyEventId(event.eventId) && ruleFor(source, event)?.requiresId === true;
 

@@ -2,7 +2,7 @@ import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { bodyEventId, inboxKey, isBodyEventId } from '../core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../core/outcome.ts';
-import { ID_RULE } from '../upgrade/event-ids.ts';
+import { ID_RULE } from './id-rule.ts';
 
 /**
  * Decides whether a batch entry that was rejected as a duplicate must still be kept.

@@ -1,12 +1,12 @@
-/** Separates two events that have one ID. `core/inbox/shared-id.ts` describes the protocol. */
+/** Separates two events that have one ID. `identity/shared-id.ts` describes the protocol. */
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { inboxEventId, inboxKey, isBodyEventId } from '../core/inbox/inbox-key.ts';
-import { asCollision, secondIdOf } from '../core/inbox/shared-id.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { idAt } from '../providers/engine/event-id.ts';
 import { fingerprintAt } from '../providers/engine/fingerprint.ts';
-import { ID_RULE } from '../upgrade/event-ids.ts';
+import { ID_RULE } from './id-rule.ts';
+import { asCollision, secondIdOf } from './shared-id.ts';
 
 /**
  * Adds what the inbox needs to recognize a later delivery of the event. For a queued event it is computed again, because a

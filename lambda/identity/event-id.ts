@@ -9,8 +9,8 @@ import { UserError } from '../core/user-error.ts';
 import { withoutPath } from '../providers/engine/body-path.ts';
 import { idAt } from '../providers/engine/event-id.ts';
 import { hashOfValue } from '../providers/engine/fingerprint.ts';
-import { allIdsOf, type Ids } from '../upgrade/event-ids.ts';
-import type { Entry, IdContext } from './id-context.ts';
+import { allIdsOf } from '../upgrade/event-ids.ts';
+import type { Entry, IdContext, Ids } from './id-context.ts';
 
 type Problem = { readonly problem: string };
 
