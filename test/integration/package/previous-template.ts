@@ -6,8 +6,6 @@ import { installProject, STATEFUL_RESOURCES, statefulResourcesOf } from '../../s
 
 const recorded: Readonly<Record<string, unknown>> = JSON.parse(readFixture(STATEFUL_RESOURCES));
 
-const PARKED_BUCKET = /^AWS::S3::Bucket \w+Parked[0-9A-F]{8} /;
-
 export const PREVIOUS_TEMPLATES: readonly string[] = Object.keys(recorded);
 
 /** Adds the tests that a project from the previous release's template must pass, unchanged, on the current packages. */
@@ -23,12 +21,8 @@ export function describePreviousTemplate(template: string): void {
       expect(await shell('npm test', project.folder)).toMatch(/pass [1-9]|Tests +\d+ passed/);
     });
 
-    it('keeps the stateful resources of both stages, and adds only the bucket of parked work', () => {
-      const stages = Object.entries(statefulResourcesOf(project.folder));
-
-      const kept = stages.map(([stage, lines]) => [stage, lines.filter((line) => !PARKED_BUCKET.test(line))]);
-
-      expect(Object.fromEntries(kept)).toEqual(recorded[template]);
+    it('keeps the stateful resources of both stages', () => {
+      expect(statefulResourcesOf(project.folder)).toEqual(recorded[template]);
     });
   });
 }
