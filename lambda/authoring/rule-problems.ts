@@ -1,8 +1,8 @@
+import { HANDLER_WARNINGS, type IgnorableWarning, isHandlerWarning } from '../core/event-warning.ts';
 import { anyThat, type OptionRule, oneOf, optional, readOptions } from '../core/options.ts';
 import { memberAt } from '../core/unknown-value.ts';
 import { RATE_LIMIT } from './rate-limit.ts';
 import { RETRY_FOR } from './retry-for.ts';
-import { STRICTNESS } from './strictness.ts';
 
 /**
  * Returns the problems with one entry of `on`, which is a handler or a rule. Without this check, an invalid rule would
@@ -43,8 +43,18 @@ function isStandardSchema(given: unknown): given is object {
   return typeof memberAt(given, '~standard', 'validate') === 'function';
 }
 
+/** Validates `ignoreWarnings`, of sources and of a consumer. */
+export const IGNORE_WARNINGS = optional(
+  anyThat(
+    `a list of ${HANDLER_WARNINGS.join(', ')}`,
+    (given): given is readonly IgnorableWarning[] => Array.isArray(given) && given.every(isHandlerWarning),
+  ),
+);
+
 /** Problems with the second argument of `defineSources`. */
 export const hookProblems = (hooks: unknown): readonly string[] =>
-  readOptions(hooks, { around: optional(FUNCTION), onOutcome: optional(FUNCTION), ...STRICTNESS }).problems.map(
-    (problem) => `hooks: ${problem}`,
-  );
+  readOptions(hooks, {
+    around: optional(FUNCTION),
+    onOutcome: optional(FUNCTION),
+    ignoreWarnings: IGNORE_WARNINGS,
+  }).problems.map((problem) => `hooks: ${problem}`);

@@ -68,6 +68,10 @@ function explain(error: unknown, bundling: BundlingOptions): string {
 const TEXT_FORMAT =
   /^\.(ejs|gql|graphql|handlebars|hbs|html?|liquid|md|mjml|mustache|njk|pem|pug|sql|svg|toml|xml|ya?ml)$/i;
 
+/** Without this advice, the obvious fix for the missing export would remove the user's tables from the stack. */
+const KEEP_TABLES =
+  'Do not just delete defineTables, or a deployment removes its tables. Follow node_modules/oncehook/docs/operations/upgrade-notes.md#move-the-tables-of-definetables.';
+
 function fixesFor(errors: readonly Message[], bundling: BundlingOptions): ReadonlySet<string> {
   const fixes = new Set<string>();
   const missing = new Set<string>();
@@ -77,6 +81,7 @@ function fixesFor(errors: readonly Message[], bundling: BundlingOptions): Readon
     const [, extension] = /^No loader is configured for "(.+?)"/.exec(text) ?? [];
     const owner = packageAt(location?.file ?? '');
     if (owner === 'next') fixes.add(`Most Next.js APIs work only inside its server. ${USE_FORWARD}`);
+    if (/^No matching export .* "defineTables"/.test(text)) fixes.add(KEEP_TABLES);
     if (specifier !== undefined) missing.add(packageOf(specifier));
     else if (owner !== undefined) fixes.add(adviseNodeModules(bundling, owner));
     else if (extension === '.node') fixes.add('Load a native module from a layer, or from a package in nodeModules.');

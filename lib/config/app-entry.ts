@@ -32,7 +32,3 @@ export function requireOwnApp(entry: string, inputs: readonly string[]): void {
     ].join('\n'),
   );
 }
-
-// An owner's `bin/app.ts` may import these two. Without them, it would fail before it reaches the check above.
-export const appEntry = (_sources?: string): string => ENTRY;
-export const hasHandlersLayout = (): boolean => false;

@@ -177,7 +177,7 @@ it('a waiting message is found, retried, parked and discarded with only the oper
     expect((await run(line)).said).toContain(said);
 
   expect(operator.denied).toEqual(denied);
-  expect(await run('events erase --tag cus_7 --inbox --reason request --yes', withPayloads)).toMatchObject({ code: 0 });
+  expect(await run('events erase --tag cus_7 --reason request --yes', withPayloads)).toMatchObject({ code: 0 });
 });
 
 it('`events erase --complete` needs only the operator and payload policies', async () => {

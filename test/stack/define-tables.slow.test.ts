@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it, vi } from 'vitest';
+import { sectionLinkedIn } from '../support/docs/linked-advice.ts';
 import { stackOf } from '../support/releases/surface.ts';
 import { aFolder } from '../support/stack/a-folder.ts';
 
@@ -58,21 +59,17 @@ const codeIn = (message: string, start: RegExp): string =>
 const statefulIn = (lines: readonly string[]) =>
   lines.filter((line) => line.startsWith('AWS::')).map((line) => line.replace(/ (Delete|Retain\w*) /, ' '));
 
-it('keeps every stateful logical ID of a clone with the layout of lambda/handlers/ that follows the messages', () => {
+it('keeps every stateful logical ID of a clone with the layout of lambda/handlers/ that follows the messages and the manual', () => {
   const deployed = readFileSync(join(root, 'test/compat/fixtures/stacks/define-tables-prod.txt'), 'utf8');
   const clone = aClone({ ...HANDLERS_LAYOUT, 'lambda/webhooks.ts': entryWith('example') });
 
   clone.write('lambda/webhooks.ts', codeIn(clone.refusal(), /^export \*/));
-  const step = clone.refusal();
-  const marker = /logical ID that contains "(.+?)"/.exec(step)?.[1]?.replace('<key>', 'accounts');
-  const values: Readonly<Record<string, string>> = {
-    '<key>': 'accounts',
-    '<partition key>': 'accountId',
-    '<logical ID>': `'${deployed.split(/\s/).find((word) => word.includes(marker ?? '?'))}'`,
-  };
-  const filled = (start: RegExp) => codeIn(step, start).replaceAll(/<[\w ]+>/g, (name) => values[name] ?? name);
-  clone.write('bin/app.ts', appWith({ code: filled(/^(import|const|\()/), props: filled(/^tables:/) }));
-  clone.write('lambda/handlers/tables.ts', filled(/^export \{/));
+  const steps = sectionLinkedIn(clone.refusal());
+  const quoted = (start: string): string => new RegExp(`\`(${start}.*?)\``).exec(steps)?.[1] ?? expect.fail(start);
+  const logicalId = deployed.split(/\s/).find((word) => word.includes(quoted('StorageTables'))) ?? expect.fail();
+  const [, sample = ''] = /```ts\n(.*?)```/s.exec(steps) ?? [];
+  clone.write('bin/app.ts', appWith({ code: sample.replace('LOGICAL_ID', logicalId), props: quoted('tables:') }));
+  clone.write('lambda/handlers/tables.ts', quoted('export '));
   const stack = clone.synthesize();
 
   const recorded = statefulIn(deployed.split('\n'));
@@ -81,36 +78,14 @@ it('keeps every stateful logical ID of a clone with the layout of lambda/handler
   expect(stack).toEqual(expect.arrayContaining(['route ANY /webhooks/own', 'output TableNameAccounts']));
 });
 
-it.each([
-  ['has no lambda/webhooks.ts', {}],
-  [
-    'keeps a bin/app.ts with deprecatedProps',
-    {
-      'lambda/webhooks.ts': entryWith('example'),
-      'bin/app.ts': appWith({
-        code: "import { deprecatedProps } from '../lib/config/deprecated-props.ts';",
-        props: '...deprecatedProps()',
-      }),
-    },
-  ],
-  [
-    'keeps a bin/app.ts with appEntry',
-    {
-      'lambda/webhooks.ts': entryWith('example'),
-      'bin/app.ts': appWith({
-        code: "import { appEntry, hasHandlersLayout } from '../lib/config/app-entry.ts';",
-        props: 'entry: appEntry(), tables: hasHandlersLayout() ? {} : {}',
-      }),
-    },
-  ],
-])('refuses that layout in a clone that %s', (_title, files) => {
-  expect(aClone({ ...HANDLERS_LAYOUT, ...files }).refusal()).toContain("export * from './handlers/tables.ts';");
+it('refuses that layout in a clone that has no lambda/webhooks.ts', () => {
+  expect(aClone(HANDLERS_LAYOUT).refusal()).toContain("export * from './handlers/tables.ts';");
 });
 
-it('refuses an entry module that calls defineTables, and names its tables', () => {
+it('refuses an entry module that calls defineTables, and warns against deleting the call', () => {
   const clone = aClone({ 'lambda/webhooks.ts': `${entryWith('own')}\n${TABLES}` });
 
-  expect(clone.refusal()).toMatch(/defineTables.*\(accounts\).*overrideLogicalId/s);
+  expect(clone.refusal()).toMatch(/Do not just delete defineTables.*upgrade-notes/);
 });
 
 it("refuses ONCEHOOK_SOURCES instead of deploying the example's sources", () => {

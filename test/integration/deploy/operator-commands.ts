@@ -160,7 +160,7 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
 
       expect(await shop.cliWithPayloads('events list --source shop --payload-value E1')).toContain('shop e1');
       expect(JSON.stringify(await shop.readRow('shop#e1'))).toContain('Harbour Road');
-      await shop.cliWithPayloads(`events erase --tag cus_e1 --inbox ${DECIDED}`);
+      await shop.cliWithPayloads(`events erase --tag cus_e1 ${DECIDED}`);
       expect(JSON.stringify(await shop.readRow('shop#e1'))).not.toContain('Harbour Road');
     });
 

@@ -33,7 +33,7 @@ it.each([
   'events list --tag cus_7',
   'events list --tenant acme --status failed',
   'events show paid1',
-  'events erase --tenant acme --inbox --reason request --yes',
+  'events erase --tenant acme --reason request --yes',
   'events erase --tenant acme --tag cus_7 --reason request --yes',
   'events park --tenant acme --yes',
   'events park --messages --tenant acme --yes',

@@ -42,7 +42,7 @@ describe('command output', () => {
     ['repair-stop', 'repair top-up --stop --yes'],
     ['replay', 'replay e_done --reason wrong --yes'],
     ['replay-release', 'replay --release bad --reason wrong --yes'],
-    ['erase', 'erase --tag cus_7 --inbox --reason request --yes'],
+    ['erase', 'erase --tag cus_7 --reason request --yes'],
   ])('matches the golden file events-%s', async (name, line) => {
     const scene = await aScene();
 

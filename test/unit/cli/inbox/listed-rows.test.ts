@@ -51,7 +51,7 @@ describe('the inbox commands', () => {
   it('do not show an erasure as the message of an error', async () => {
     const { run } = await aDiscardedMessage();
 
-    await run('events erase --tag cus_b --inbox --reason asked --yes');
+    await run('events erase --tag cus_b --reason asked --yes');
 
     expect((await run('inbox list --status parked')).printed[1]).toMatch(/Error \(message erased\)$/);
     expect((await run('inbox show outbox: ledger#b1#1')).printed.join('\n')).toContain('Error (message erased)');

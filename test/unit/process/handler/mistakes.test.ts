@@ -216,9 +216,22 @@ it('keeps the warnings out of toEqual, in testSchedules too', async () => {
   expect(printed()).toContain('unused-name');
 });
 
-it('rejects an unknown warning and a strict that is not true', () => {
+it('rejects an unknown warning', () => {
   const sources = { shop: { provider: stripe(), on: { paid: async () => {} } } };
 
   expect(() => defineSources(sources, Object({ ignoreWarnings: ['error'] }))).toThrow(/ignoreWarnings.*error-result/);
-  expect(() => onceConsumer(async () => {}, Object({ strict: 'yes' }))).toThrow('needs strict to be true');
+  expect(() => onceConsumer(async () => {}, Object({ ignoreWarnings: ['error'] }))).toThrow(
+    /ignoreWarnings.*error-result/,
+  );
 });
+
+it.each([{ strict: false }, { strict: true }, { strictLevel: 2 }])(
+  'rejects the option %j, and names ignoreWarnings',
+  (options) => {
+    const sources = { shop: { provider: stripe(), on: { paid: async () => {} } } };
+    const error = /does not support the option "strict(Level)?"; it takes .*ignoreWarnings/;
+
+    expect(() => defineSources(sources, Object(options))).toThrow(error);
+    expect(() => onceConsumer(async () => {}, Object(options))).toThrow(error);
+  },
+);

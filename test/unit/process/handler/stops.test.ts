@@ -170,22 +170,6 @@ it('a returned write is only a result if error-result is ignored', async () => {
   expect(receiver.items('accounts')).toEqual(CREDITED);
 });
 
-describe('the deprecated options', () => {
-  const shop = { provider: stripe(), on: { paid: none } };
-
-  it.each([{ strict: true }, { strictLevel: 2 }])('%j is accepted', async (options) => {
-    expect((await deliver(crediting(none), options)).items('accounts')).toEqual(CREDITED);
-  });
-
-  it('strict: false is refused with the way out', async () => {
-    const wayOut = /does not support strict: false.*Remove it.*ignoreWarnings/;
-
-    expect(() => defineSources({ shop }, { strict: false })).toThrow(wayOut);
-    expect(() => onceConsumer(none, { strict: false })).toThrow(wayOut);
-    await expect(attempt(none, { body: {} }, { strict: false })).rejects.toThrow(wayOut);
-  });
-});
-
 describe('with suspect-name ignored', () => {
   const IGNORED = { ignoreWarnings: ['suspect-name'] } as const;
 

@@ -7,7 +7,7 @@ import { aTenantLedger, book, failing, paid } from '../../../../support/history/
 import { noise } from '../../../../support/history/test-system.ts';
 import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
 
-const ERASE = 'events erase --tenant acme --inbox --reason closed';
+const ERASE = 'events erase --tenant acme --reason closed';
 
 describe('events erase --tenant', () => {
   const large = { note: noise(400_000) };
