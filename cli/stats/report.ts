@@ -38,6 +38,8 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   Consumed: 'outbox messages consumed',
   ConsumerDuplicates: 'duplicate outbox messages skipped',
   ConsumerFailed: 'failed attempts of the consumer; one message can have several',
+  LastingFailures: 'failures of events that had been failing for 30 minutes',
+  ConsumerLastingFailures: 'failures of messages that had been failing for 30 minutes',
   Delivered: 'outbox messages delivered to HTTP targets',
   DeliveryFailed: 'failed requests to HTTP targets',
   OutboxDispatched: 'outbox messages sent to the queue',

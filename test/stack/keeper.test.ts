@@ -58,13 +58,80 @@ describe('the alarms on parked work', () => {
       [count, 'ApproximateNumberOfMessagesVisible', 'ApproximateNumberOfMessagesNotVisible', 'none'].map(firesWith),
     ).toEqual([true, true, true, false]);
   });
+});
 
-  it('KeeperSilent fires only if the count is missing', () => {
-    expect(alarms.get('KeeperSilent')).toMatchObject({
-      MetricName: 'ParkedEvents',
-      ComparisonOperator: 'LessThanThreshold',
-      Threshold: 0,
-      TreatMissingData: 'breaching',
+describe.each([
+  ['two DLQs', aStack(), ['Retries', 'Outbox']],
+  ['three DLQs', built, ['Retries', 'Outbox', 'Deliveries']],
+])('with %s', (_name, stack, dlqs) => {
+  const alarms = resolvedAlarms(stack);
+  type Values = Readonly<Record<string, number | undefined>>;
+
+  /** The minutes at which an alarm begins to fire. A DLQ's metric is named like `Outbox NumberOfEmptyReceives`. */
+  function pagesOf(name: string, minutes: number, valuesAt: (minute: number) => Values): readonly number[] {
+    const states = Array.from({ length: minutes }, (_, now) =>
+      firesAt(
+        alarms.get(name) ?? {},
+        ({ name: metric, dimensions: { QueueName = '' } }) => {
+          const dlq = dlqs.find((each) => QueueName.includes(`${each}QueuesDeadLetters`));
+          return Array.from({ length: Math.min(20, now + 1) }, (_, age) => now - age).flatMap((minute) => {
+            const value = valuesAt(minute)[dlq === undefined ? metric : `${dlq} ${metric}`];
+            return value === undefined ? [] : [{ atMs: minute * 60_000, value }];
+          });
+        },
+        now * 60_000,
+      ),
+    );
+    return states.flatMap((fires, minute) => (fires && states[minute - 1] !== true ? [minute] : []));
+  }
+
+  const POLLED: Values = Object.fromEntries(
+    dlqs.flatMap((dlq) => [
+      [`${dlq} NumberOfEmptyReceives`, 15],
+      [`${dlq} NumberOfMessagesDeleted`, 0],
+      [`${dlq} ApproximateNumberOfMessagesVisible`, 0],
+      [`${dlq} ApproximateNumberOfMessagesNotVisible`, 0],
+    ]),
+  );
+  const HEALTHY: Values = { ...POLLED, ParkedEvents: 0 };
+
+  it.each(['Parked', 'KeeperSilent'])('%s is quiet for a healthy day', (name) => {
+    expect(pagesOf(name, 1440, () => HEALTHY)).toEqual([]);
+  });
+
+  it('a first deployment fires KeeperSilent only if the alarm has no room for the empty receives', () => {
+    const deployment = (minute: number): Values => (minute < 20 ? {} : minute < 23 ? POLLED : HEALTHY);
+
+    expect(pagesOf('KeeperSilent', 60, deployment)).toEqual(dlqs.length === 3 ? [0] : []);
+    expect(pagesOf('Parked', 60, deployment)).toEqual([]);
+  });
+
+  it('KeeperSilent fires after 15 minutes without a count, and not for one failed run', () => {
+    expect(pagesOf('KeeperSilent', 90, (minute) => (minute === 30 ? POLLED : HEALTHY))).toEqual([]);
+    expect(pagesOf('KeeperSilent', 90, (minute) => (minute > 30 ? POLLED : HEALTHY))).toEqual([45]);
+  });
+
+  describe.each(dlqs)('KeeperSilent, for the DLQ of %s,', (dlq) => {
+    const inFlight = { ...HEALTHY, [`${dlq} ApproximateNumberOfMessagesNotVisible`]: 1 };
+    const stored = { ...inFlight, [`${dlq} NumberOfMessagesDeleted`]: 1 };
+
+    it.each([
+      ['cannot be stored', inFlight],
+      ['is not received', { ...HEALTHY, [`${dlq} ApproximateNumberOfMessagesVisible`]: 1 }],
+    ])('fires if a dead letter %s', (_case, values) => {
+      expect(pagesOf('KeeperSilent', 90, (minute) => (minute >= 30 ? values : HEALTHY))).toEqual([40]);
     });
+
+    it('is quiet if a dead letter is stored at the second try, or a flood is being stored', () => {
+      const once = (minute: number): Values => (minute < 30 || minute > 36 ? HEALTHY : minute < 36 ? inFlight : stored);
+
+      expect([pagesOf('KeeperSilent', 90, once), pagesOf('KeeperSilent', 90, () => stored)]).toEqual([[], []]);
+    });
+  });
+
+  it.each(['Parked', 'Outbox NumberOfMessagesDeleted'])('Parked fires for each new %s', (metric) => {
+    const parked = (minute: number): Values => ({ ...HEALTHY, ...([10, 50].includes(minute) && { [metric]: 1 }) });
+
+    expect(pagesOf('Parked', 90, parked)).toEqual([10, 50]);
   });
 });

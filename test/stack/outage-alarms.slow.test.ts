@@ -12,35 +12,34 @@ import {
   hours,
   RetryLater,
 } from '../../lambda/oncehook.ts';
-import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/stack/template/physical-names.ts';
-import { parseTemplate } from '../../packages/local/stack/template/template.ts';
+import { firesAt, resolvedAlarms } from '../support/alarm-over-time.ts';
 import { aConsumer } from '../support/flows/a-consumer.ts';
 import { sdkError } from '../support/protocol.ts';
 import { createReceiver } from '../support/receiver.ts';
 import { startRoute } from '../support/route-server.ts';
-import { isFiring, readShown, valuesIn } from '../support/shown-metrics.ts';
+import { valuesIn } from '../support/shown-metrics.ts';
 import { aStack } from '../support/stack/a-stack.ts';
 import { collectWrittenLines } from '../support/written-lines.ts';
 
-const { stack, template } = aStack();
-const { alarms } = readShown(parseTemplate(template.toJSON(), { stackName: stack.stackName, directory: '' }), {
-  region: LOCAL_REGION,
-  accountId: LOCAL_ACCOUNT_ID,
-});
+const built = aStack();
+const { stack } = built;
+const alarms = [...resolvedAlarms(built)].filter(([, { TreatMissingData }]) => TreatMissingData !== 'breaching');
 const NAMESPACE = `Oncehook/${stack.stackName}`;
-const EVENTS = 50;
-const ALARM_PERIOD = seconds(300);
+const EVENTS = 10;
 const retryFor = hours(20);
 
 async function aHandler(paid: Handler | EventRule) {
   const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
   const receiver = await createReceiver(defineSources({ shop: { provider, retryFor, on: { paid } } }), { shop: ['s'] });
   const event = { source: 'shop', eventId: 'e', type: 'paid', secretIndex: 0 };
+  let logged = 0;
   return {
     ...receiver,
     send: (id: string) => receiver.sendSigned('shop', { body: JSON.stringify({ id, type: 'paid' }) }),
     log() {
-      for (const outcome of receiver.outcomes) createTelemetry(NAMESPACE).eventEnded(event, outcome, milliseconds(1));
+      for (const outcome of receiver.outcomes.slice(logged))
+        createTelemetry(NAMESPACE).eventEnded(event, outcome, milliseconds(1));
+      logged = receiver.outcomes.length;
     },
   };
 }
@@ -70,90 +69,120 @@ async function aMessageHandler(handle: () => Promise<void>) {
     },
     parked: () => consumer.queue.deadLetters,
     log() {
-      for (const { name, outcome } of consumer.ended)
+      for (const { name, outcome } of consumer.ended.splice(0))
         createConsumerTelemetry(NAMESPACE).messageEnded(name, outcome, milliseconds(1));
     },
   };
 }
 
 const written = collectWrittenLines();
-function firing(): readonly string[] {
-  const lines = written.map((line) => JSON.parse(line));
-  return alarms
-    .filter(
-      (alarm) =>
-        !alarm.firesWithoutData &&
-        isFiring(
-          alarm,
-          valuesIn(lines, alarm.metric).map(({ value }) => value),
-        ),
-    )
-    .map(({ name }) => name);
+
+type App = Awaited<ReturnType<typeof aForwardedRoute | typeof aMessageHandler | typeof aHandler>>;
+
+/** Runs the app, and returns each alarm that began to fire, with the minute at which it did. */
+async function pagesIn(minutes: number, app: App): Promise<readonly (readonly [string, number])[]> {
+  const lines: { atMs: number; fields: Record<string, unknown> }[] = [];
+  const pages: (readonly [string, number])[] = [];
+  let firing: readonly string[] = [];
+  const startedAt = app.clock.now();
+  for (let minute = 0; minute < minutes; minute += 1) {
+    await app.workAll();
+    app.log();
+    const atMs = app.clock.now();
+    lines.push(...written.splice(0).map((line) => ({ atMs, fields: JSON.parse(line) })));
+    const valuesOf: Parameters<typeof firesAt>[1] = (metric) =>
+      lines.flatMap(({ atMs, fields }) => valuesIn([fields], metric).map(({ value }) => ({ atMs, value })));
+    if (minute % 5 === 0) {
+      const now = alarms.filter(([, alarm]) => firesAt(alarm, valuesOf, atMs)).map(([name]) => name);
+      pages.push(
+        ...now.filter((name) => !firing.includes(name)).map((name) => [name, (atMs - startedAt) / 60_000] as const),
+      );
+      firing = now;
+    }
+    app.clock.advance(seconds(60));
+  }
+  return pages;
 }
 
-async function runFor(
-  minutes: number,
-  app: Awaited<ReturnType<typeof aForwardedRoute | typeof aMessageHandler | typeof aHandler>>,
-) {
-  for (let minute = 0; minute < minutes; minute += 1) {
-    app.clock.advance(seconds(60));
-    await app.workAll();
-  }
-  app.log();
-}
+/** The first retry after 30 minutes depends on the backoff. */
+const onePage = (name: string, latest = 60) => [[name, expect.toSatisfy((minute) => minute >= 30 && minute <= latest)]];
 
 describe.each([
   ['handler', 'Failed', aHandler],
   ['forwarded route', 'Failed', aForwardedRoute],
   ['consumer', 'ConsumerFailed', aMessageHandler],
 ])('monitoring of a %s', (_kind, alarmName, create) => {
-  it(`fires ${alarmName} in the first period of a six-hour outage, and then applies each event once`, async () => {
-    let elapsed = 0;
-    let applied = 0;
-    const app = await create(async () => {
-      if (elapsed < hours(6)) throw new Error('the API is down');
-      applied += 1;
+  async function anOutageOf(minutes: number) {
+    const counts = { applied: 0 };
+    const app: App = await create(async () => {
+      if (app.clock.now() < until) throw new Error('the API is down');
+      counts.applied += 1;
     });
-
+    const until = app.clock.now() + seconds(60 * minutes);
     for (let n = 0; n < EVENTS; n += 1) await app.send(`e${n}`);
-    app.log();
-    for (; elapsed < hours(7); elapsed += ALARM_PERIOD) {
-      await app.workAll();
-      app.clock.advance(ALARM_PERIOD);
-    }
+    return { app, counts };
+  }
 
-    expect([firing(), app.parked(), applied]).toEqual([[alarmName], [], EVENTS]);
+  it(`fires ${alarmName} once in a three-hour outage, and then applies each event once`, async () => {
+    const { app, counts } = await anOutageOf(180);
+
+    expect([await pagesIn(240, app), app.parked(), counts.applied]).toEqual([onePage(alarmName), [], EVENTS]);
+  });
+
+  it.each([0, 1, 29])('fires nothing for an outage of %i minutes', async (minutes) => {
+    const { app, counts } = await anOutageOf(minutes);
+
+    expect([await pagesIn(70, app), counts.applied]).toEqual([[], EVENTS]);
   });
 
   it.each([
-    ['claims', 'claimed'],
-    ['commits', 'processed'],
-  ])(`fires ${alarmName} while %s are throttled`, async (_what, status) => {
+    ['claimed', 'ThrottlingException'],
+    ['processed', 'ThrottlingException'],
+    ['processed', 'AccessDeniedException'],
+    ['processed', 'InternalServerError'],
+  ])(`fires ${alarmName} while each write of "%s" fails with %s`, async (status, name) => {
     const app = await create(async () => {});
-    app.stage.intercept(({ input }) =>
-      JSON.stringify(input).includes(status) ? { before: sdkError('ThrottlingException') } : undefined,
-    );
-
+    const failWith = (error: string): void =>
+      app.stage.intercept(({ input }) =>
+        JSON.stringify(input).includes(status) ? { before: sdkError(error) } : undefined,
+      );
+    // Throttling queues the event. Denied access would get a 5xx response, which has its own alarm.
+    failWith('ThrottlingException');
     await app.send('e1');
-    app.log();
 
-    expect(firing()).toEqual([alarmName]);
+    failWith(name);
+
+    expect(await pagesIn(65, app)).toEqual(onePage(alarmName));
   });
 
-  it.each(['AccessDeniedException', 'InternalServerError'])(
-    `fires ${alarmName} within 20 minutes while commits fail with %s`,
-    async (name) => {
-      const app = await create(async () => {});
-      app.stage.intercept(({ input }) =>
-        JSON.stringify(input).includes('processed') ? { before: sdkError(name) } : undefined,
-      );
+  it('fires nothing for one failure of work that has waited in its queue for a day', async () => {
+    let runs = 0;
+    const app = await create(async () => {
+      runs += 1;
+      if (runs === 1) throw new Error('the API is down');
+    });
+    app.stage.intercept(() => ({ before: sdkError('ThrottlingException') }));
+    await app.send('e1');
+    app.stage.intercept(undefined);
 
-      await app.send('e1');
-      await runFor(20, app);
+    app.clock.advance(hours(24));
 
-      expect(firing()).toEqual([alarmName]);
-    },
-  );
+    expect([await pagesIn(10, app), runs]).toEqual([[], 2]);
+  });
+});
+
+it('fires nothing if DynamoDB fails once for a message that has waited for an hour', async () => {
+  const app = await aMessageHandler(async () => {
+    throw new RetryLater(7200);
+  });
+  await app.send('e1');
+  app.clock.advance(hours(1));
+  app.stage.intercept(() => ({ before: sdkError('ThrottlingException') }));
+
+  await app.workAll();
+  app.stage.intercept(undefined);
+
+  expect(await pagesIn(10, app)).toEqual([]);
 });
 
 async function aBusyRoute() {
@@ -183,19 +212,13 @@ it.each([
   ['a busy lock', 'Failed', aBusyLock],
   ['a busy item', 'Failed', aBusyItem(aHandler)],
   ['a busy item', 'ConsumerFailed', aBusyItem(aMessageHandler)],
-])(
-  '%s fires no alarm for nine minutes, and fires the %s alarm within 25 minutes',
-  async (_cause, alarmName, create) => {
-    const app = await create();
+])('%s fires the alarm %s after 30 minutes', async (_cause, alarmName, create) => {
+  const app = await create();
 
-    await app.send('e1');
-    await runFor(9, app);
-    expect(firing()).toEqual([]);
-    await runFor(16, app);
+  await app.send('e1');
 
-    expect([firing(), app.parked()]).toEqual([[alarmName], []]);
-  },
-);
+  expect([await pagesIn(45, app), app.parked()]).toEqual([onePage(alarmName, 40), []]);
+});
 
 it.each([
   ['handler', aHandler],
@@ -208,10 +231,9 @@ it.each([
   });
 
   await app.send('e1');
-  await runFor(25, app);
 
-  expect(runs).toBeGreaterThan(12);
-  expect(firing()).toEqual([]);
+  expect(await pagesIn(45, app)).toEqual([]);
+  expect(runs).toBeGreaterThan(20);
 });
 
 it('a forwarded request is not sent again when its commit is throttled for five seconds', async () => {

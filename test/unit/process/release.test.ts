@@ -126,9 +126,8 @@ describe('after a failed attempt', () => {
     expect(outcome).toMatchObject({ kind: 'parked', reason: 'permanent', attempt: 1 });
     expect(protocol.parked).toMatchObject([{ reason: 'permanent', error: { message: 'no customer' } }]);
     expect(await rowOf(protocol)).toMatchObject({ status: 'parked', failures: 1 });
-    // Only a message needs the reason, and only one with a limit needs the time without `retryFor`.
+    // Only a message needs the reason.
     expect(await rowOf(protocol)).not.toHaveProperty('lastError.parkedAs');
-    expect(await rowOf(protocol)).not.toHaveProperty('lastError.failingSince');
   });
 
   it('an event that cannot be dead-lettered is released, and parked by the next attempt', async () => {
