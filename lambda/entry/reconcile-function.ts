@@ -1,7 +1,8 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { createReadRecords } from '../adapters/dynamodb/read-records.ts';
+import { decodeRuleKeys, RULE_KEYS_KEY } from '../adapters/dynamodb/key-record.ts';
+import { createReadItems, createReadRecords } from '../adapters/dynamodb/read-records.ts';
 import { translateError } from '../adapters/dynamodb/translate-error.ts';
 import { queueUnavailable } from '../adapters/queue-unavailable.ts';
 import type { ObjectStore } from '../adapters/s3/body-store.ts';
@@ -29,18 +30,19 @@ export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 't
 export function createReconcileFunction(config: Environment<'reconcile'>, parts: ReconcileParts): Serve<void> {
   const { dynamodb, sqs, secrets, historyTable } = parts;
   const readRecords = createReadRecords(dynamodb, config.inboxTable);
+  const readItems = createReadItems(dynamodb, config.inboxTable);
+  const failRead = (error: unknown): never => {
+    throw translateError(error, 'read');
+  };
   const reconcileSource = createReconcileSource({
     ...parts,
     webhooksUrl: config.webhooksUrl,
     window: dedupWindow(config.dedupWindowDays),
     apiKeys: createApiKeys(secrets, config.apiKeysId),
     history: historyTable === undefined ? undefined : createHistoryTable(dynamodb, historyTable),
-    inbox: {
-      readMany: (keys) =>
-        readRecords(keys).catch((error) => {
-          throw translateError(error, 'read');
-        }),
-    },
+    inbox: { readMany: (keys) => readRecords(keys).catch(failRead) },
+    // The function's role allows only `BatchGetItem`.
+    readRuleKeys: async () => decodeRuleKeys((await readItems([RULE_KEYS_KEY]).catch(failRead)).get(RULE_KEYS_KEY)),
     async listParked() {
       // The DLQ comes first, because a dead letter moves from there to the bucket.
       const depth = await readDepth(sqs, config.eventsDlqUrl).catch((error) => {

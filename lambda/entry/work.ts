@@ -2,6 +2,7 @@
 
 import { sources } from '#entry';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
+import { createKeyRecord } from '../adapters/dynamodb/key-record.ts';
 import { createWindowRecorder } from '../adapters/dynamodb/window-record.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { mapStack } from '../adapters/source-map.ts';
@@ -12,6 +13,7 @@ import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
 import { METRICS } from '../contract.ts';
 import { SELF_TEST_SOURCE } from '../core/self-test.ts';
 import { readEnvironment, readHistoryConfig } from '../environment.ts';
+import { ruleKeysOf } from '../identity/removed-key.ts';
 import { serve } from './serve.ts';
 import { connectTargets } from './targets.ts';
 import { withSelfTest } from './with-self-test.ts';
@@ -33,6 +35,7 @@ const parts = {
   mapStack,
   dynamodb,
   recordWindow: createWindowRecorder(dynamodb, config, systemClock),
+  loadRuleKeys: createKeyRecord(dynamodb, config.inboxTable, ruleKeysOf(sources), telemetry),
   sqs,
   targets: connectTargets(sqs),
   bodies,

@@ -9,6 +9,7 @@ import { forFirstMessage } from '../core/queue/wait-state.ts';
 import { longestWildcard } from '../core/wildcard.ts';
 import { hadRule } from '../upgrade/event-ids.ts';
 import { findNearKey } from './near-key.ts';
+import { findRemovedKey } from './removed-key.ts';
 import { wholeDeliveryRule } from './whole-delivery.ts';
 
 /** The fields that select an event's rule. */
@@ -63,12 +64,13 @@ export const isWanted = (source: Source, event: Routing): boolean =>
 
 /**
  * Whether an event without a rule is parked instead of ignored. It is parked if its source parks all such events, its type
- * was not found, or a key nearly matches it. It is also parked if a rule exists for a type that it used to have, or for the provider's
+ * was not found, a key nearly matches it, or its key was removed. It is also parked if a rule exists for a type that it used to have, or for the provider's
  * other form of the same event. That rule expects a different body and cannot run, but it shows that the change matters.
  */
 export function isKeptWithoutRule(source: Source, event: Routing): boolean {
   if (ruleFor(source, event) !== undefined) return false;
   if (source.unhandled === 'park' || findNearKey(source, event.types) !== undefined) return true;
+  if (findRemovedKey(source, event.types) !== undefined) return true;
   // A control message reports no change, although a wildcard would match its other form.
   if (source.provider.controlTypes?.includes(event.types[0])) return false;
   if (hadRule(source, event) || missingTypeError(source, event) !== undefined) return true;

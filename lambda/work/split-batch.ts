@@ -1,3 +1,4 @@
+import type { LoadRuleKeys } from '../adapters/dynamodb/key-record.ts';
 import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
@@ -7,6 +8,7 @@ import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { type WaitState, withParked } from '../core/queue/wait-state.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
 import type { IdentifiedDelivery, RecordOutcomes } from '../identity/identify.ts';
+import { withRemovedKeys } from '../identity/removed-key.ts';
 import { isWanted, toFirstEnvelope } from '../identity/rule-for.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
 import { wasQueuedAsOneEvent } from '../upgrade/envelope.ts';
@@ -18,6 +20,7 @@ export interface SplitBatchDeps {
   readonly recordOutcomes?: RecordOutcomes | undefined;
   readonly window: DedupWindow;
   readonly readWindows: ReadWindows;
+  readonly loadRuleKeys?: LoadRuleKeys | undefined;
   /** Absent when history is off. @throws OncehookError if history is unreadable. */
   readonly omitDiscarded?: ((entries: readonly InboundEvent[]) => Promise<readonly InboundEvent[]>) | undefined;
 }
@@ -41,7 +44,7 @@ export const isFromExpiredBatch = ({ parked }: WaitState): boolean =>
  * @returns Whether all events were queued. If not, or after a crash, SQS redelivers the batch's message.
  */
 export async function splitBatch(
-  { events, clock, telemetry, recordOutcomes, window, readWindows, omitDiscarded }: SplitBatchDeps,
+  { events, clock, telemetry, recordOutcomes, window, readWindows, loadRuleKeys, omitDiscarded }: SplitBatchDeps,
   source: Source,
   envelope: QueuedEnvelope,
   { items, whole }: IdentifiedDelivery,
@@ -54,8 +57,9 @@ export async function splitBatch(
   const mark = isLate ? EXPIRED_BATCH : undefined;
   // Such a batch had a handler, so its entries that have none are parked instead of ignored.
   const wasOneEvent = wasQueuedAsOneEvent(envelope, whole);
+  const routed = withRemovedKeys(source, await loadRuleKeys?.());
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
-    wasOneEvent || isWanted(source, event) ? 'wanted' : 'ignored',
+    wasOneEvent || isWanted(routed, event) ? 'wanted' : 'ignored',
   );
   const ignoredOutcomes = ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const }));
   await recordOutcomes?.(source, [

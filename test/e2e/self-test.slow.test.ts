@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { clientConfig, type DeploymentTarget } from '../../cli/aws/deployment-target.ts';
 import { openSelfTestAccess } from '../../cli/aws/self-test-access.ts';
 import { readStack } from '../../cli/aws/stack.ts';
+import { RULE_KEYS_KEY } from '../../lambda/adapters/dynamodb/key-record.ts';
 import { textAttributes } from '../../lambda/adapters/sqs/send-batch.ts';
 import { WINDOWS_KEY } from '../../lambda/contract.ts';
 import { ECHO_HEADER } from '../../lambda/core/self-test.ts';
@@ -43,7 +44,9 @@ async function traces(): Promise<readonly unknown[]> {
   const stored = await Promise.all([
     ...Object.values(aws.tables).map(
       async (TableName) =>
-        (await dynamodb.send(new ScanCommand({ TableName }))).Items?.filter(({ id }) => id?.S !== WINDOWS_KEY) ?? [],
+        (await dynamodb.send(new ScanCommand({ TableName }))).Items?.filter(
+          ({ id }) => id?.S !== WINDOWS_KEY && id?.S !== RULE_KEYS_KEY,
+        ) ?? [],
     ),
     ...Object.values(aws.buckets).map(
       async (Bucket) => (await s3.send(new ListObjectsV2Command({ Bucket }))).Contents ?? [],

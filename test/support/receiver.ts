@@ -1,5 +1,6 @@
 import { toOutgoing } from '../../cli/dlq/send-dead-letter.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
+import { createKeyRecord } from '../../lambda/adapters/dynamodb/key-record.ts';
 import type { Exchange } from '../../lambda/adapters/provider-keys/https-request.ts';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { urlOfTenant } from '../../lambda/authoring/find-tenant.ts';
@@ -15,6 +16,7 @@ import { epochMs, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { WorkParts } from '../../lambda/function-parts.ts';
+import { ruleKeysOf } from '../../lambda/identity/removed-key.ts';
 import { readDeadLetter } from '../../lambda/keep/dead-letter.ts';
 import type { HttpResponse } from '../../lambda/receive/respond.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
@@ -64,7 +66,7 @@ export interface Receiver {
   /** A read of the secret waits for this. */
   secretDelay?: Promise<void> | undefined;
   readonly secretReads: () => number;
-  /** Runs the function's initialization, which precedes its first delivery. */
+  /** Starts new instances of both functions, which keep the key record, and runs the receiver's initialization. */
   makeReady(): Promise<void>;
   readonly outcomes: readonly EventOutcome[];
   /** The event that was reported to telemetry with each outcome. */
@@ -180,7 +182,15 @@ export async function createReceiver(
     rejections,
     secretText: JSON.stringify(secrets),
     secretReads: () => reads,
-    makeReady: receive.makeReady,
+    makeReady() {
+      const newParts = () => ({
+        ...parts,
+        loadRuleKeys: createKeyRecord(stage.client, config.inboxTable, ruleKeysOf(sources), parts.telemetry),
+      });
+      receive = createReceiveFunction(config, newParts());
+      work = createWorkFunction(config, newParts());
+      return receive.makeReady();
+    },
     send: (source, delivery) => mustAwaitRequests(receive)(toApiEvent(source, delivery), living(10_000)),
     sendSigned(source, { id = 'msg_1', secret, ...delivery }) {
       const { source: name, tenant } = splitTenant(source);

@@ -11,15 +11,21 @@ import type { WireItem } from './wire-item.ts';
 /** Reads any number of inbox records by key, with strong consistency. Absent records are omitted. */
 export type ReadRecords = (keys: readonly string[]) => Promise<ReadonlyMap<string, ListedRow>>;
 
-export const createReadRecords =
+export const createReadRecords = (...args: Parameters<typeof createReadItems>): ReadRecords => {
+  const readItems = createReadItems(...args);
+  return async (keys) => new Map([...(await readItems(keys))].map(([key, item]) => [key, decodeListed(item)]));
+};
+
+/** Like {@link createReadRecords}, but the items are not decoded. */
+export const createReadItems =
   (
     client: Pick<DynamoDBClient, 'send'>,
     table: string,
     clock: Pick<Clock, 'sleep'> = systemClock,
     random: () => number = systemChance.random,
-  ): ReadRecords =>
+  ): ((keys: readonly string[]) => Promise<ReadonlyMap<string, WireItem>>) =>
   async (keys) => {
-    const rows = new Map<string, ListedRow>();
+    const rows = new Map<string, WireItem>();
     const left = [...new Set(keys)].map((key): WireItem => encodeItem({ id: key }));
     let throttled = 0;
     while (left.length > 0) {
@@ -29,7 +35,7 @@ export const createReadRecords =
       const response = await client.send(
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys, ConsistentRead: true } } }),
       );
-      for (const item of response.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', decodeListed(item));
+      for (const item of response.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', item);
       // This is paging, not a retry, and needs no deadline, because DynamoDB throws if it can read none of the keys.
       const unprocessed = response.UnprocessedKeys?.[table]?.Keys ?? [];
       left.unshift(...unprocessed);

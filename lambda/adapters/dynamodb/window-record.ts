@@ -39,6 +39,7 @@ import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
 import type { Clock } from '../../core/ports.ts';
 import { SELF_TEST_SOURCE } from '../../core/self-test.ts';
 import { days, type EpochMs, epochMs } from '../../core/time.ts';
+import { RULE_KEYS_KEY } from './key-record.ts';
 import { isConditionFailed, translateError } from './translate-error.ts';
 import type { WireItem } from './wire-item.ts';
 
@@ -163,7 +164,7 @@ const isSynthetic = (key = ''): boolean => key.replace(`${OUTBOX_SOURCE}#`, '').
  */
 function inferWindows(items: readonly WireItem[], now: EpochMs): { windows: readonly number[]; fromMs: number } {
   const rows = items.flatMap(({ id, processedAt, expiresAt }) => {
-    if (isSynthetic(id?.S)) return [];
+    if (id?.S === RULE_KEYS_KEY || isSynthetic(id?.S)) return [];
     const at = Date.parse(processedAt?.S ?? '');
     if (Number.isNaN(at)) return { at: UNKNOWN_START, windowDays: 0 };
     return { at, windowDays: Math.round((Number(expiresAt?.N) * 1000 - at) / days(1)) };

@@ -12,6 +12,7 @@ import { once } from '../../core/once.ts';
 import type { Invocation } from '../../core/ports.ts';
 import { between, hours } from '../../core/time.ts';
 import { oneLine, UserError } from '../../core/user-error.ts';
+import { withRemovedKeys } from '../../identity/removed-key.ts';
 import { isKeptWithoutRule } from '../../identity/rule-for.ts';
 import type { ApiKeys } from './adapters/api-keys.ts';
 import type { ReconcileTelemetry } from './adapters/reconcile-telemetry.ts';
@@ -25,6 +26,7 @@ export interface ReconcileSourceDeps extends ProviderTransport, Pick<ReconcileDe
   readonly sources: Sources;
   readonly apiKeys: ApiKeys;
   readonly window: DedupWindow;
+  readonly readRuleKeys: () => Promise<readonly string[]>;
   /** Returns a test for whether the event with a key may be parked. */
   readonly listParked: () => Promise<(key: string) => boolean>;
   /** The base of the webhook URLs, without a trailing slash. */
@@ -54,9 +56,10 @@ export const createReconcileSource =
 
 async function compare(deps: ReconcileSourceDeps, name: string, interruption: AbortSignal): Promise<Reconciled> {
   const { clock, inbox, history, window } = deps;
-  const source = deps.sources.get(name);
-  if (source?.reconcileEvery === undefined) throw new UserError('The source has no reconcileEvery option.');
-  const last = lookBackOf(source.reconcileEvery);
+  const defined = deps.sources.get(name);
+  if (defined?.reconcileEvery === undefined) throw new UserError('The source has no reconcileEvery option.');
+  const last = lookBackOf(defined.reconcileEvery);
+  const source = withRemovedKeys(defined, await deps.readRuleKeys());
   const { api, url, findEndpoints } = chooseApi(source, last);
   const client = await openProvider(deps, { api, url, key: await deps.apiKeys.keyOf(name) });
   const endpoints = await findEndpoints(client, `${deps.webhooksUrl}/${name}`, ({ id }) => id);

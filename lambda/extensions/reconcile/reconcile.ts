@@ -11,7 +11,7 @@ import type { Clock } from '../../core/ports.ts';
 import { type EpochMs, seconds } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
 import { identify } from '../../identity/identify.ts';
-import { isKeptWithoutRule, isWanted } from '../../identity/rule-for.ts';
+import { isKeptWithoutRule, isWanted, ruleFor } from '../../identity/rule-for.ts';
 import type { Period, ProviderApi, SentEvent } from './apis/provider-api.ts';
 import { type Coverage, coverageOf } from './coverage.ts';
 import type { Endpoints } from './endpoint.ts';
@@ -117,7 +117,7 @@ export async function reconcile(
       sinceMs = Math.min(sinceMs, recordedSinceMs(row, clock.now()));
       if (outcome.is === 'ignored') {
         addOne(ignored, type);
-        if (event !== undefined && isWanted(source, event)) backfillable += 1;
+        if (event !== undefined && ruleFor(source, event) !== undefined) backfillable += 1;
       }
       if (outcome.is === 'applied' || outcome.is === 'ignored') addOne(counts, outcome.is);
       else {

@@ -1,4 +1,5 @@
 import { paginateScan } from '@aws-sdk/lib-dynamodb';
+import { RULE_KEYS_KEY } from '../../../lambda/adapters/dynamodb/key-record.ts';
 import { WINDOWS_KEY } from '../../../lambda/contract.ts';
 import type { LocalAws } from '../../../packages/local/emulator/local-aws.ts';
 import { parkedIn } from '../../support/parked-in-emulator.ts';
@@ -47,7 +48,7 @@ export async function readTotals(
   return {
     accounts: await rowsOf(tables['accounts']),
     outbox: await rowsOf(tables['outbox']),
-    inbox: (await rowsOf(tables['inbox'])).filter(({ id }) => id !== WINDOWS_KEY),
+    inbox: (await rowsOf(tables['inbox'])).filter(({ id }) => id !== WINDOWS_KEY && id !== RULE_KEYS_KEY),
     parked,
     unconsumed: new Set(unconsumed),
     ...seen,

@@ -4,12 +4,12 @@ import { event, make, outage } from '../../support/flows/a-receiver.ts';
 import { createReceiver } from '../../support/receiver.ts';
 
 describe('before its first delivery, a receiver', () => {
-  it('reads the secrets and calls DynamoDB, and writes nothing', async () => {
+  it('reads the secrets and the key record, and adds its keys', async () => {
     const receiver = await make();
     await receiver.makeReady();
 
     expect(receiver.secretReads()).toBe(1);
-    expect(receiver.stage.calls.map(({ name }) => name)).toEqual(['GetItemCommand']);
+    expect(receiver.stage.calls.map(({ name }) => name)).toEqual(['GetItemCommand', 'UpdateItemCommand']);
 
     await receiver.sendSigned('plain', { body: event('e1') });
     expect(receiver.secretReads()).toBe(1);
@@ -46,7 +46,7 @@ describe('before its first delivery, a receiver', () => {
     expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
   });
 
-  it('does not call DynamoDB if every source is queued', async () => {
+  it('uses only the key record in DynamoDB if every source is queued', async () => {
     const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
     const receiver = await createReceiver(
       defineSources({ shop: { provider, process: 'queued', on: { paid: async () => {} } } }),
@@ -54,6 +54,7 @@ describe('before its first delivery, a receiver', () => {
     );
     await receiver.makeReady();
 
-    expect([receiver.secretReads(), receiver.stage.calls]).toEqual([1, []]);
+    const ofRecord = { input: { Key: { id: { S: 'rate:#keys' } } } };
+    expect([receiver.secretReads(), receiver.stage.calls]).toMatchObject([1, [ofRecord, ofRecord]]);
   });
 });

@@ -204,6 +204,16 @@ describe("an unhandled event of a source with unhandled: 'park'", () => {
   });
 });
 
+it('an event of a removed key is not reported as ignored', async () => {
+  await scene.stage.put('inbox', { id: 'rate:#keys', ruleKeys: new Set(['stripe#charge.refunded']) });
+  scene.remember({ id: 'evt_kept', isAcknowledged: true, type: 'charge.refunded' }, { type: 'customer.updated' });
+  scene.queues.events.put('a message that only a worker may receive');
+
+  const { printed } = await scene.reconcile([]);
+
+  expect(printed[0]).toMatch(/2 sent, 0 applied, 1 queued, 1 ignored/);
+});
+
 describe('ten thousand events', () => {
   it('are reconciled one page at a time, with one inbox read per 100 events', async () => {
     const { api, deployment, stage } = scene;
@@ -223,7 +233,8 @@ describe('ten thousand events', () => {
     };
     // An inbox in which every event is applied.
     const send = async ({ input }: BatchGetItemCommand) => {
-      const keys = input.RequestItems?.['inbox']?.Keys ?? [];
+      const keys = input.RequestItems?.['inbox']?.Keys;
+      if (keys === undefined) return {};
       asked.push(`${keys.length} rows`);
       return { Responses: { inbox: keys.map(({ id }) => ({ ...row, id })) } };
     };

@@ -20,6 +20,8 @@ async function aQueuedSource() {
 
 it('a receiver with history opens a connection for each of the two first writes before its first delivery', async () => {
   const h = await createTestSystem();
+  // The first instance of a release also records its keys.
+  await h.makeReady();
   const start = h.stage.calls.length;
 
   await h.makeReady();

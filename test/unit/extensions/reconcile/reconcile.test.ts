@@ -174,6 +174,20 @@ describe('a scheduled reconciliation', () => {
     ]);
   });
 
+  it('counts an event of a removed key as parked, and as missing if it never arrived', async () => {
+    const { remember, deliver, run, stage, makeReady, queues } = await aComparedSource();
+    await stage.put('inbox', { id: 'rate:#keys', ruleKeys: new Set(['stripe#customer.updated']) });
+    await makeReady();
+    const event = remember('evt_1', 2, 'customer.updated');
+
+    await run();
+    await deliver(event);
+    await run();
+
+    expect(lines()).toMatchObject([{ Missing: 1 }, { parked: 1, Missing: 0 }]);
+    expect(queues.messages(DEAD_LETTERS)).toHaveLength(1);
+  });
+
   it("reports an unhandled event as missing under unhandled: 'park' if the DLQ is empty", async () => {
     const { remember, run } = await aComparedSource({ unhandled: 'park' });
     remember('evt_1', 2, 'customer.updated');
@@ -225,14 +239,14 @@ describe('a scheduled reconciliation', () => {
     expect(revealsKey(written)).toBe(false);
   });
 
-  it('reads the inbox in batches of 100, and logs at most ten missing IDs', async () => {
+  it('reads the key record, and then the inbox in batches of 100, and logs at most ten missing IDs', async () => {
     const { remember, run, stage } = await aComparedSource();
     for (let n = 0; n < 101; n += 1) remember(`evt_${n}`, 2);
     const before = stage.calls.length;
 
     await run();
 
-    expect(stage.calls.slice(before).map(({ name }) => name)).toEqual(['BatchGetItemCommand', 'BatchGetItemCommand']);
+    expect(stage.calls.slice(before).map(({ name }) => name)).toEqual(Array(3).fill('BatchGetItemCommand'));
     expect(lines()[0].missingEvents.split(' ')).toHaveLength(10);
   });
 });

@@ -351,6 +351,6 @@ describe('at start-up, a receiver', () => {
 
     await receiver.makeReady();
 
-    expect([receiver.secretReads(), receiver.stage.calls.length]).toEqual([0, 1]);
+    expect([receiver.secretReads(), receiver.stage.calls[0]?.name]).toEqual([0, 'GetItemCommand']);
   });
 });

@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { RULE_KEYS_KEY } from '../../../../../lambda/adapters/dynamodb/key-record.ts';
 import { WINDOWS_KEY } from '../../../../../lambda/contract.ts';
 import { formatAttribute, viewTable } from '../../../emulator/console/table-view.ts';
 
 it('the view of the inbox leaves out the window record', async () => {
-  const Items = [{ id: { S: WINDOWS_KEY }, until14: { N: '1' } }, { id: { S: 'shop#a' } }];
+  const Items = [
+    { id: { S: WINDOWS_KEY }, until14: { N: '1' } },
+    { id: { S: RULE_KEYS_KEY } },
+    { id: { S: 'shop#a' } },
+  ];
 
   const view = await viewTable({ send: async () => ({ Items }) } as never, 'inbox', 'Inbox');
 
