@@ -20,6 +20,16 @@ test('each source keeps its name', () => {
   }
 });
 
+test('each source keeps its rules', () => {
+  // List each key of `on` that you deploy, so that a bad merge cannot remove its rule.
+  const keys = { github: ['pull_request'] };
+
+  for (const [name, list] of Object.entries(keys)) {
+    const lost = list.filter((key) => !sources.get(name)?.rules.has(key));
+    assert.deepEqual(lost, [], `${name} has lost a rule. If you removed it on purpose, remove its key here too.`);
+  }
+});
+
 test('an event keeps its ID', async (t) => {
   const receiver = await testReceiver({ sources });
   t.after(receiver.close);
