@@ -85,6 +85,18 @@ export function describeFacts(title: string, openBooks: () => Promise<Books>): v
   const open = async () => aTwinLedger(await openBooks());
 
   describe(title, () => {
+    it.each([{}, { facts: null }])(
+      'parks the second payment without an ID whose shop is named "null" (%j)',
+      async (more) => {
+        const h = await open();
+        const payment = { ...A, shop: 'null', order: null, ...more };
+
+        const statuses = [await h.pay('e0', payment), await h.pay('e1', payment)];
+
+        expect([statuses, await h.balances()]).toEqual([['processed', 'parked'], { null: 100 }]);
+      },
+    );
+
     describe.each<[string, Payment[], string[], object, object]>([
       ['two shops with one order number', [A, B], ['parked'], { a: 100 }, { a: 100 }],
       [

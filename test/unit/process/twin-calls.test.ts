@@ -1,9 +1,16 @@
 /** A twin does not repeat a call that the first event's own retry would not repeat. */
 import { describe, expect, it } from 'vitest';
-import { type Handler, hours, type MessageHandler, onceConsumer, Permanent } from '../../../lambda/oncehook.ts';
+import {
+  type Handler,
+  hours,
+  type MessageHandler,
+  onceConsumer,
+  Permanent,
+  verbatim,
+} from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
-import { twoReleases } from '../../support/releases/two-releases.ts';
+import { addTo, twoReleases } from '../../support/releases/two-releases.ts';
 
 type Kind = 'event' | 'message';
 
@@ -191,3 +198,60 @@ it('the previous release takes a name that only lists calls', async () => {
   const name = (await h.stage.items('inbox')).find(({ id }) => id === 'also:#payout:1');
   expect(name).toMatchObject({ status: 'processed', appliedAs: 'ledger#e2' });
 });
+
+describe.each(['event', 'message'] as const)(
+  'two %ss whose name has "null" only because their data has that text',
+  (kind) => {
+    /** Each payment has the note "null". `nameOf` gets the ID of its event, which stands for the payment's. */
+    async function twoPayments() {
+      const code = { nameOf: (_id: string, _work: Parameters<MessageHandler>[1]) => `paid:${null}` };
+      const credit = (id: string, work: Parameters<MessageHandler>[1]): void => {
+        work.alsoOnce(code.nameOf(id, work));
+        work.write(addTo(id, 1));
+      };
+      const consumer = onceConsumer<{ id: string }>(async ({ payload }, work) => credit(payload.id, work));
+      const m = await aMailer({ consumer });
+      const paid: Handler = async ({ id }, work) =>
+        kind === 'event' ? credit(id, work) : work.emit('receipt', { id, note: 'null' });
+      m.release('paying', { on: { paid } });
+      const queue = kind === 'event' ? '' : ' --queue outbox';
+      async function deliver(id: string): Promise<void> {
+        await m.deliver(id, 'paid', { note: 'null' }, 'ledger');
+        await m.pass(2);
+      }
+      for (const id of ['e1', 'e2']) await deliver(id);
+      return {
+        ...m,
+        code,
+        deliver,
+        dlq: (command: string) => m.run(`dlq ${command} --yes${queue}`),
+        parked: () => m.json(`dlq list${queue}`),
+        credited: async () => (await m.stage.items('accounts')).map(({ accountId }) => accountId).toSorted(),
+      };
+    }
+
+    it('parks the second, and applies it once the missing value is supplied', async () => {
+      const p = await twoPayments();
+      expect([await p.credited(), JSON.stringify(await p.parked())]).toEqual([
+        ['e1'],
+        expect.stringMatching(/TwinMismatch.*contains \\"null\\"/),
+      ]);
+
+      p.code.nameOf = (id) => `paid:${id}`;
+      await p.dlq('redrive --all');
+      await p.deliver('e3');
+
+      expect([await p.credited(), await p.parked()]).toEqual([['e1', 'e2', 'e3'], []]);
+    });
+
+    it('skips later twins once verbatim says that the text is real', async () => {
+      const p = await twoPayments();
+
+      p.code.nameOf = (_id, work) => `paid:${verbatim(work, 'null')}`;
+      await p.dlq('discard --all --reason twin');
+      await p.deliver('e3');
+
+      expect([await p.credited(), await p.parked()]).toEqual([['e1'], []]);
+    });
+  },
+);

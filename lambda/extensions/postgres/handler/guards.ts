@@ -120,7 +120,7 @@ async function checkName(
     const isExpired = holderRow === undefined || decideClaim(holderRow, claim.token, now).kind === 'forgotten';
     if (!isCleared && !isExpired) {
       if (nameRow?.appliedAs === holder) return judgeHeldName(claim, name, nameRow, now);
-      if (name.facts === undefined) return { kind: 'applied-as', key: holder };
+      if (name.facts === undefined) return compareWithHolder(name, holder, undefined);
       // The holder is not yet marked in DynamoDB, so its facts come from its record. That takes a new statement,
       // because the record may have been committed while `lockName` waited.
       const held = decodeOutput((await store.readOutput(holder)) ?? '{}').alsoOnce;

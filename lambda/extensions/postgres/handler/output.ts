@@ -15,7 +15,15 @@ export function encodeOutput({ result, messages, alsoOnce, applied }: Output, wa
   if (bytes > MAX_MESSAGES_BYTES) {
     throw invalidWork(`work.emit: the messages total ${bytes} bytes; the limit per event is ${MAX_MESSAGES_BYTES}`);
   }
-  const stored = { result, messages, alsoOnce, applied, warnings: warnings.size === 0 ? undefined : [...warnings] };
+  // PostgreSQL has already decided that the name is this event's.
+  const name = alsoOnce && { ...alsoOnce, isGuess: undefined };
+  const stored = {
+    result,
+    messages,
+    alsoOnce: name,
+    applied,
+    warnings: warnings.size === 0 ? undefined : [...warnings],
+  };
   return JSON.stringify(stored, function (this: Record<string, unknown>, key, value: unknown) {
     // `value` has already been through Buffer's toJSON.
     const original = this[key];
