@@ -3,7 +3,7 @@ import { quoting } from '../core/failure-kind.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { ANY_STEP, firstOpenCall, mayHaveActed, outlastsKey } from '../core/inbox/open-calls.ts';
 import type { FailureSummary } from '../core/outcome.ts';
-import { type DurationMs, type EpochMs, toIso } from '../core/time.ts';
+import { type EpochMs, toIso } from '../core/time.ts';
 import type { Attempt } from './store.ts';
 import type { Rerun, Stop, Verdict } from './verdict.ts';
 
@@ -16,8 +16,8 @@ export const lastNoted = ({ claim: { lastError } }: Attempt): string =>
 
 /** Parks an event or message whose open call may be older than its idempotency key; see `core/inbox/open-calls.ts`. */
 export function checkKeyAge(attempt: Attempt): Stop | undefined {
-  const { deps, rule, claim } = attempt;
-  const error = oldCallError(claim.openCalls, rule.retryFor, deps.clock.now());
+  const { deps, claim } = attempt;
+  const error = oldCallError(claim.openCalls, deps.clock.now());
   return error && { kind: 'park', reason: 'unconfirmed', error, isUncounted: true };
 }
 
@@ -30,13 +30,9 @@ export function checkStoppedCall(attempt: Attempt, { kind }: Verdict | Rerun): S
 }
 
 /** Describes the open calls, if the first may be older than its idempotency key. */
-export function oldCallError(
-  openCalls: InboxRow['openCalls'],
-  retryFor: DurationMs | undefined,
-  now: EpochMs,
-): FailureSummary | undefined {
+export function oldCallError(openCalls: InboxRow['openCalls'], now: EpochMs): FailureSummary | undefined {
   const [, calledAt] = firstOpenCall(openCalls) ?? [];
-  if (calledAt === undefined || !outlastsKey(retryFor, calledAt, now)) return undefined;
+  if (calledAt === undefined || !outlastsKey(calledAt, now)) return undefined;
   const steps = [...(openCalls ?? [])]
     .toSorted(([, a], [, b]) => a - b)
     .flatMap(([step]) => (step === ANY_STEP ? [] : step));

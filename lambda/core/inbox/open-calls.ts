@@ -3,7 +3,7 @@
  * row lists each with the time of its first request, which no wait, redrive or resend moves. Once an API may have
  * forgotten the key, another request could act again.
  */
-import { type DurationMs, type EpochMs, epochMs, hours, milliseconds } from '../time.ts';
+import { type EpochMs, epochMs, hours } from '../time.ts';
 import type { InboxRow } from './inbox-row.ts';
 
 /** Stands for whichever step an attempt was running when it crashed. No step can have this name. */
@@ -14,18 +14,11 @@ type Caller = 'own' | 'twin';
 
 const WORDS = { own: 'since', twin: 'for a twin at' };
 
-/** Many APIs forget an idempotency key after this time. */
-const KEY_LIFETIME = hours(24);
+/** Many APIs forget an idempotency key after 24 hours. */
 const LATEST_RETRY = hours(23.5);
 
-/** How long the last retry of a longer `retryFor` may be delayed, as it may be under the default of 20 hours. */
-const GRACE = hours(3.5);
-
-/** Whether a request at `at` could outlast the key. A `retryFor` of more than a day says that the API keeps it that long. */
-export function outlastsKey(retryFor: DurationMs | undefined, calledAt: EpochMs, at: EpochMs): boolean {
-  const limit = retryFor !== undefined && retryFor > KEY_LIFETIME ? milliseconds(retryFor + GRACE) : LATEST_RETRY;
-  return at > calledAt + limit;
-}
+/** Whether a request at `at` could outlast the key. */
+export const outlastsKey = (calledAt: EpochMs, at: EpochMs): boolean => at > calledAt + LATEST_RETRY;
 
 /** The name and time of the oldest open call whose step is known. */
 export const firstOpenCall = (

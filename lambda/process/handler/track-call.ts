@@ -6,12 +6,11 @@ import { stepHash } from '../../core/inbox/named-calls.ts';
 import { ANY_STEP, mayHaveActed, outlastsKey } from '../../core/inbox/open-calls.ts';
 import { summarise } from '../../core/outcome.ts';
 import type { Clock } from '../../core/ports.ts';
-import { type DurationMs, type EpochMs, toIso } from '../../core/time.ts';
+import { type EpochMs, toIso } from '../../core/time.ts';
 import { hadNoEffect } from './had-no-effect.ts';
 
 export interface CallDeps {
   readonly clock: Pick<Clock, 'now'>;
-  readonly retryFor?: DurationMs | undefined;
 }
 
 interface TrackedCall {
@@ -31,7 +30,7 @@ export interface Call {
 }
 
 /** @throws RetryLater if a twin, or an attempt that crashed, may have made the call. The event is then parked. */
-export function trackCall({ clock, retryFor }: CallDeps, claim: Claim, call: Call): TrackedCall {
+export function trackCall({ clock }: CallDeps, claim: Claim, call: Call): TrackedCall {
   const { openCalls, refusedSteps } = claim;
   const { step, change, reliesOnKey, takesKey } = call;
   const isNew = reliesOnKey && openCalls?.has(step) === false;
@@ -39,10 +38,10 @@ export function trackCall({ clock, retryFor }: CallDeps, claim: Claim, call: Cal
   if (crashedAt !== undefined) {
     openCalls?.set(step, crashedAt);
     noteNamedCall(claim, change, step, crashedAt);
-    if (outlastsKey(retryFor, crashedAt, clock.now()))
+    if (outlastsKey(crashedAt, clock.now()))
       throw new RetryLater(1, `step ${step} may have acted before a crash, and its idempotency key may have expired`);
   }
-  refuseAfterTwin({ clock, retryFor }, claim, call);
+  refuseAfterTwin({ clock }, claim, call);
   const isFirstUse = isNew && crashedAt === undefined;
   return {
     start() {
@@ -66,13 +65,13 @@ export function noteNamedCall({ namedCalls, event }: Claim, change: ChangeName, 
   if (!namedCalls.own.has(step)) namedCalls.own.set(step, at);
 }
 
-function refuseAfterTwin({ clock, retryFor }: CallDeps, { namedCalls, event }: Claim, call: Call): void {
+function refuseAfterTwin({ clock }: CallDeps, { namedCalls, event }: Claim, call: Call): void {
   if (namedCalls === undefined || namedCalls.confirmed.includes(call.step) || call.change.key === event.key) return;
   const twin = namedCalls.listed.find(
     ({ step, by, at, isRefused }) =>
       by !== event.key &&
       step === stepHash(call.step) &&
-      (isRefused || (call.reliesOnKey && outlastsKey(retryFor, at, clock.now()))),
+      (isRefused || (call.reliesOnKey && outlastsKey(at, clock.now()))),
   );
   if (twin === undefined) return;
   const why = twin.isRefused ? 'which was then parked' : 'and the API may have forgotten its key';

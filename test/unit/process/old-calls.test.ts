@@ -4,7 +4,7 @@ import { type Handler, hours, type MessageHandler, onceConsumer, RetryLater } fr
 import { aMailer } from '../../support/history/a-mailer.ts';
 
 type Kind = 'event' | 'message';
-type Step = 'keyed' | 'wrapped' | 'own-key' | 'looked-up' | 'none';
+type Step = 'keyed' | 'wrapped' | 'own-key' | 'looked-up' | 'exempt' | 'none';
 
 /** An API that remembers a key for a day. Its first response is lost, and it is then down until `isUp`. */
 async function aPayout(kind: Kind, retryFor = hours(20), step: Step = 'keyed') {
@@ -25,7 +25,8 @@ async function aPayout(kind: Kind, retryFor = hours(20), step: Step = 'keyed') {
     if (step === 'none') return post('');
     const run =
       step === 'wrapped' ? (...args: [string]) => post(...args) : step === 'own-key' ? () => post('p1') : post;
-    await work.step<unknown>('pay', run, step === 'looked-up' ? { alreadyDone } : {});
+    const lookup = step === 'exempt' ? async () => undefined : alreadyDone;
+    await work.step<unknown>('pay', run, step === 'looked-up' || step === 'exempt' ? { alreadyDone: lookup } : {});
   };
   const m = await aMailer({ consumer: onceConsumer({ receipt: pay }, { retryFor }) });
   if (kind === 'event') m.release('paying', { on: { paid: pay }, retryFor });
@@ -154,8 +155,19 @@ describe.each(['event', 'message'] as const)("the %s's keyed call whose response
     expect([p.api.payouts, (await p.row()).status]).toEqual([1, 'processed']);
   });
 
-  it('is retried at hour 30 if retryFor says that the API keeps its keys longer', async () => {
-    const p = await aPayout(kind, hours(48));
+  it('is parked as unconfirmed in an outage of 24.25 hours, although retryFor is longer', async () => {
+    const p = await aPayout(kind, hours(25));
+    await p.start();
+    await p.passHours(24.25);
+    p.api.isUp = true;
+
+    await p.passHours(2);
+
+    expect([p.api.payouts, await p.reasons()]).toEqual([1, ['unconfirmed']]);
+  });
+
+  it('is retried at hour 30 of a longer retryFor if its step says that the call is safe to repeat', async () => {
+    const p = await aPayout(kind, hours(48), 'exempt');
     await p.start();
     await p.passHours(30);
     p.api.isUp = true;

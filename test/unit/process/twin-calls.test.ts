@@ -123,13 +123,13 @@ describe.each(['event', 'message'] as const)("the %s's twin", (kind) => {
     expect((await p.stage.items('inbox')).filter((row) => 'calls' in row)).toEqual([]);
   });
 
-  it('is applied at hour 30 if retryFor says that the API keeps its keys longer', async () => {
+  it('is parked at hour 30 although retryFor is longer', async () => {
     const p = await aPayout(kind, undefined, { retryFor: hours(48) });
     p.api.hasBug = true;
     await p.deliver('e1');
     await p.passHours(30);
 
-    expect((await p.deliverTwin()).status).toBe('processed');
+    expect([await p.deliverTwin(), p.api.payouts]).toMatchObject([UNCONFIRMED, 1]);
   });
 
   it('is applied at hour 30 if its step has alreadyDone', async () => {

@@ -53,7 +53,6 @@ export async function runHandler(
     {
       ...deps,
       retry,
-      retryFor: rule.retryFor,
       checkpoint: invocation.checkpoint,
       findTwin: async () => undefined,
       isStale: mustStop,
