@@ -33,9 +33,10 @@ export const mercadoPago = definePreset({
       );
       if (secretIndex < 0) return { kind: 'rejected', reason: 'signature_mismatch' };
 
+      // isSigned fires an alarm, because a real event may be lost.
       const ageSeconds = (now - Number(ts) * (ts.length === 13 ? 1 : 1000)) / 1000;
-      if (ageSeconds > toleranceSeconds) return { kind: 'rejected', reason: 'timestamp_too_old' };
-      if (-ageSeconds > toleranceSeconds) return { kind: 'rejected', reason: 'timestamp_too_new' };
+      if (ageSeconds > toleranceSeconds) return { kind: 'rejected', reason: 'timestamp_too_old', isSigned: true };
+      if (-ageSeconds > toleranceSeconds) return { kind: 'rejected', reason: 'timestamp_too_new', isSigned: true };
       return { kind: 'verified', secretIndex };
     },
   },

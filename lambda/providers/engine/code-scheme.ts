@@ -19,7 +19,7 @@ export interface CodeInput {
   readonly request: CodeRequest;
   /** The source's secrets, in order of preference. */
   readonly secrets: readonly string[];
-  /** Once the signature matches, compare a signed time with this, and reject an old one as `timestamp_too_old`. */
+  /** Once the signature matches, compare a signed time with this, and reject an old one as `timestamp_too_old`, with `isSigned`. */
   readonly now: EpochMs;
   /** The source's override of the timestamp tolerance. */
   readonly toleranceSeconds: number | undefined;

@@ -177,4 +177,12 @@ export type Verification =
       /** The decoded event, as a JSON value. It is stored, and replaces the body for the ID, type, tags and `event.body`. */
       readonly payload?: unknown;
     }
-  | { readonly kind: 'rejected'; readonly reason: RejectionReason };
+  | {
+      readonly kind: 'rejected';
+      readonly reason: RejectionReason;
+      /**
+       * Set it if the signature is correct, and you reject a signed value, such as the timestamp. The rejection then fires
+       * the alarm `SignedButRejected`, because a real event may be lost.
+       */
+      readonly isSigned?: boolean | undefined;
+    };

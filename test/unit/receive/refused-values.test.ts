@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { createTelemetry } from '../../../lambda/adapters/telemetry/telemetry.ts';
 import { METRICS } from '../../../lambda/contract.ts';
-import { defineSources, standardWebhooks } from '../../../lambda/oncehook.ts';
+import { asyncScheme, defineSources, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
@@ -42,4 +42,20 @@ describe.each([
     expect(line).toMatchObject({ reason, [METRICS.wrongSignature]: 1 });
     expect(line).not.toHaveProperty(METRICS.signedButRejected);
   });
+});
+
+it.each([
+  [true, 1],
+  [undefined, undefined],
+])("a user's verifier that rejects with isSigned: %s adds %s to SignedButRejected", async (isSigned, count) => {
+  const scheme = asyncScheme({ verify: async () => ({ kind: 'rejected', reason: 'timestamp_too_old', isSigned }) });
+  const sources = defineSources({
+    shop: { provider: { ...standardWebhooks(), scheme }, on: { paid: async () => {} } },
+  });
+  const secrets = { shop: ['a secret of some length'] };
+  const h = await createReceiver(sources, secrets, undefined, undefined, { telemetry: createTelemetry('Test') });
+
+  const { statusCode } = await h.send('shop', { body });
+
+  expect([statusCode, JSON.parse(written.at(-1) ?? '{}')[METRICS.signedButRejected]]).toEqual([401, count]);
 });
