@@ -18,6 +18,7 @@ const order: BuildSample = ({ id, iso }) => ({
   currency: 'EUR',
   financial_status: 'paid',
   name: '#1078',
+  test: false,
   total_price: '49.00',
   customer: { id: 7_300_000_000_456, email: 'lighthouse@harbour-tools.example' },
   line_items: [LINE_ITEM],

@@ -1,10 +1,10 @@
 /** Runs the ordering guide's rule for Shopify on the samples of `oncehook send`. */
 import { expect, it } from 'vitest';
 import { epochMs, toIso } from '../../../lambda/core/time.ts';
-import { defineSources, type EventRule, shopify } from '../../../lambda/oncehook.ts';
+import { defineSources, type EventRule, type Sources, shopify } from '../../../lambda/oncehook.ts';
 import { samples } from '../../../lambda/providers/samples/shopify.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
-import { sectionOf } from '../../support/docs/pages.ts';
+import { blocksOf, sectionOf } from '../../support/docs/pages.ts';
 import { runSample } from '../../support/docs/run-sample.ts';
 
 const SECOND = Math.floor(Date.now() / 1000) * 1000;
@@ -26,9 +26,24 @@ it('keeps the later of two updates of a product within one second, which arrives
     await receiver.send('shop', { ...sampleOf('products/update', title), title }, { type: 'products/update', headers });
     await receiver.drain();
   }
+  expect(receiver.outcomes.at(-1)?.outcome).toBe('superseded');
+  const headers = { 'x-shopify-triggered-at': toIso(epochMs(SECOND)), 'x-shopify-test': 'true' };
+  await receiver.send('shop', { id: 1, title: 'example' }, { type: 'products/update', headers });
+  await receiver.drain();
 
   expect(receiver.items('products')).toMatchObject([{ title: 'later' }]);
-  expect(receiver.outcomes.at(-1)?.outcome).toBe('superseded');
+});
+
+it("the reference's sample ships a real order, but no test order", async () => {
+  const block = blocksOf('docs/reference/providers.md').find(({ code }) => code.includes("work.emit('ship'"));
+  await using receiver = await testReceiver({ sources: runSample<{ sources: Sources }>(block?.code ?? '').sources });
+
+  await receiver.send('shopify', { ...sampleOf('orders/paid', 'a'), test: true }, { type: 'orders/paid' });
+  await receiver.send('shopify', { id: 1 }, { type: 'orders/paid', headers: { 'x-shopify-test': 'true' } });
+  await receiver.send('shopify', sampleOf('orders/paid', 'c'), { type: 'orders/paid' });
+  await receiver.drain();
+
+  expect([receiver.messages.length, receiver.parked]).toEqual([1, []]);
 });
 
 it('an order, its refund and its product have one SKU', () => {
