@@ -1,11 +1,10 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
-import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxEventId, inboxKey, lacksDigest, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { splitTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { lacksDigest } from '../../lambda/identity/shared-id.ts';
 import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';

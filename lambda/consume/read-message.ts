@@ -3,21 +3,23 @@ import type { InboundEvent } from '../core/event.ts';
 import { consumerEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
+import { ACCEPTED_ATTRIBUTE, decodeRisks, type Risk } from '../core/risks.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
+import { upgradeForcedMessage } from '../upgrade/overrides.ts';
 
 export type ReadMessage =
   | {
       readonly kind: 'read';
       readonly name: MessageName;
       readonly event: InboundEvent;
-      /** An operator forced the redrive, so the message is processed regardless of its age. */
-      readonly force: boolean;
+      /** The risks that an operator has accepted with a redrive. */
+      readonly accepted: readonly Risk[] | undefined;
     }
   | { readonly kind: 'unreadable'; readonly reason: string };
 
 /** Converts a message of the outbox queue to an event that the inbox can track. */
 export function readMessage(message: QueueMessage): ReadMessage {
-  const { id = '', topic = '', group, createdAt = '', force } = message.attributes;
+  const { id = '', topic = '', group, createdAt = '', [ACCEPTED_ATTRIBUTE]: accepted } = message.attributes;
   if (id === '' || topic === '') return { kind: 'unreadable', reason: 'its id or topic attribute is missing' };
   const parsed = parse(message.body);
   if (parsed === undefined) return { kind: 'unreadable', reason: 'its body is not JSON' };
@@ -30,7 +32,7 @@ export function readMessage(message: QueueMessage): ReadMessage {
   return {
     kind: 'read',
     name: { id, topic, group },
-    force: force === 'true',
+    accepted: upgradeForcedMessage(message.attributes) ?? decodeRisks(accepted && parse(accepted)?.value),
     event: {
       source: OUTBOX_SOURCE,
       eventId,

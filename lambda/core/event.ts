@@ -61,6 +61,8 @@ export interface InboundEvent {
    * `eventId`. Never empty.
    */
   readonly earlierIds?: readonly EarlierId[] | undefined;
+  /** Set if the event has moved to a second ID, but may be a retry of the event that has this one; see `identity/shared-id.ts`. */
+  readonly sharedId?: string | undefined;
   /** Set if the event has no time and its provider can resend it at any age; see `keepsRow`. */
   readonly isUndated?: true | undefined;
   /** Absent if the event is not compared with others that have its ID. */

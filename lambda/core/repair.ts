@@ -56,6 +56,7 @@ export const toRepairEnvelope = (
   // Without a rule version, the worker would identify the event again.
   idRule: event.idRule ?? 1,
   earlierIds: undefined,
+  sharedId: undefined,
   headers: { ...event.headers, [CORRECTS_HEADER]: row.claimToken },
 });
 

@@ -34,9 +34,9 @@ export async function checkPlaceholder(
   source: Source,
   envelope: QueuedEnvelope,
 ): Promise<PlaceholderVerdict> {
-  const { parked, force, notBefore, lineage } = envelope.wait;
+  const { parked, accepted, notBefore, lineage } = envelope.wait;
   // A redrive or a replay may be all that is left to finish the row.
-  if (!mayBePlaceholder(source, envelope) || parked !== undefined || force === true) return PROCEED;
+  if (!mayBePlaceholder(source, envelope) || (parked ?? accepted) !== undefined) return PROCEED;
   const opened = await deps.open(source, envelope);
   if (opened.kind !== 'event' || !isPlaceholder(source, opened.event)) return PROCEED;
   if (notBefore === undefined) return { kind: 'wait', until: plus(deps.clock.now(), PLACEHOLDER_WAIT) };

@@ -36,13 +36,13 @@ export const ambiguousWith = (row: InboxRow): FailureSummary => ({
 
 /**
  * @param readRow A strongly consistent read.
- * @param force An operator decided that an ambiguous event is new. It does not override a certain duplicate.
+ * @param isNew An operator decided that an ambiguous event is new. It does not override a certain duplicate.
  */
 export async function checkEarlierIds(
   readRow: InboxStore['read'],
   clock: Pick<Clock, 'now'>,
   event: InboundEvent,
-  force: boolean,
+  isNew: boolean,
 ): Promise<EarlierVerdict> {
   const read = async (key: string): Promise<InboxRow | undefined> => {
     const row = await readRow(key);
@@ -50,6 +50,8 @@ export async function checkEarlierIds(
   };
 
   const matches: { readonly kind: 'duplicate' | 'continue' | 'ambiguous'; readonly row: InboxRow }[] = [];
+  const first = event.sharedId === undefined ? undefined : await read(inboxKey(event.source, event.sharedId));
+  if (first !== undefined) matches.push({ kind: 'ambiguous', row: first });
   for (const earlier of event.earlierIds ?? []) {
     const row = await read(inboxKey(event.source, earlier.eventId));
     if (row === undefined) continue;
@@ -60,7 +62,7 @@ export async function checkEarlierIds(
     matches.find(({ kind, row }) => kind === 'continue' && row.wasCleared === true) ??
     matches.find(({ kind }) => kind === 'duplicate') ??
     matches.find(({ kind }) => kind === 'continue') ??
-    (force ? undefined : matches[0]);
+    (isNew ? undefined : matches[0]);
   if (match === undefined) return { kind: 'process' };
 
   const own = await read(event.key);
@@ -104,6 +106,7 @@ export const underEarlierId = (event: InboundEvent, { key, eventId, idRule }: In
   eventId,
   idRule,
   earlierIds: undefined,
+  sharedId: undefined,
   fingerprint: undefined,
 });
 

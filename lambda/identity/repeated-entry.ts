@@ -10,7 +10,7 @@ import { ID_RULE } from './id-rule.ts';
  * An entry without an ID is identified by its content. If it equals an entry from another batch, it is either a
  * regrouped retry or a new event, and only the user can tell which. Unless the source's options say which, the entry is
  * queued again with an ID based on its position in the batch. The content-based ID is listed in `earlierIds`, so the
- * worker parks the entry as `ambiguous-id`, and a forced redrive applies it once.
+ * worker parks the entry as `ambiguous-id`, and a redrive that accepts this applies it once.
  *
  * @returns the event to queue, if any.
  */
@@ -21,7 +21,8 @@ export function repeatedEntry(source: Source, event: InboundEvent, outcome: Even
     outcome.kind === 'duplicate'
       ? outcome.bodyMismatch || outcome.isRegrouped
       : outcome.kind === 'already-parked' && outcome.bodyMismatch;
-  if (!isInDoubt || earlierIds.some(({ idRule }) => idRule === ID_RULE)) return undefined;
+  if (!isInDoubt || event.sharedId !== undefined || earlierIds.some(({ idRule }) => idRule === ID_RULE))
+    return undefined;
   // Reuses the ID from version 2 of the ID rule, which is based on position and already includes the source's `id`
   // override.
   const byPosition =

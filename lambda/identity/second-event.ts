@@ -1,12 +1,12 @@
 /** Separates two events that have one ID. `identity/shared-id.ts` describes the protocol. */
+
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { inboxEventId, inboxKey, isBodyEventId } from '../core/inbox/inbox-key.ts';
+import { inboxEventId, inboxKey, isBodyEventId, secondIdOf } from '../core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { idAt } from '../providers/engine/event-id.ts';
 import { fingerprintAt } from '../providers/engine/fingerprint.ts';
 import { ID_RULE } from './id-rule.ts';
-import { asCollision, secondIdOf } from './shared-id.ts';
 
 /**
  * Adds what the inbox needs to recognize a later delivery of the event. For a queued event it is computed again, because a
@@ -28,7 +28,7 @@ function withFingerprint({ provider, id }: Source, event: InboundEvent): Inbound
 
 /** The event to queue in place of one whose ID another event holds, if that was the outcome. */
 export function secondEvent(event: InboundEvent, outcome: EventOutcome): InboundEvent | undefined {
-  const { source, fingerprint, earlierIds } = event;
+  const { source, fingerprint } = event;
   if (outcome.kind !== 'claim-lost' || outcome.idTaken === undefined || fingerprint === undefined) return undefined;
   const eventId = secondIdOf(event.eventId, fingerprint);
   return {
@@ -36,6 +36,6 @@ export function secondEvent(event: InboundEvent, outcome: EventOutcome): Inbound
     eventId,
     key: inboxKey(source, eventId),
     idRule: ID_RULE,
-    earlierIds: outcome.idTaken.isProven ? earlierIds : [asCollision(event.eventId, ID_RULE), ...(earlierIds ?? [])],
+    sharedId: outcome.idTaken.isProven ? undefined : event.eventId,
   };
 }

@@ -43,8 +43,8 @@ export function withSecondIds(deps: SecondIdDeps, open: OpenEnvelope): OpenEnvel
     if (marked.kind !== 'written')
       throw new OncehookError('STORE_CONFLICT', 'the row of the shared ID has changed', { retryable: true });
     await deps.onIdTaken?.(source, event, idTaken.holder);
-    const { eventId, idRule, earlierIds } = second;
-    return { ...envelope, eventId, idRule, earlierIds };
+    const { eventId, idRule, sharedId } = second;
+    return { ...envelope, eventId, idRule, sharedId };
   }
 
   return Object.assign((source: Source, envelope: Envelope) => open(source, envelope), { ...open, upgrade });

@@ -16,7 +16,7 @@
  * After a crash between the mark and the move, the delivery is unacknowledged or its message returns, and it moves then.
  */
 
-import type { EarlierId, Fingerprint, Holder, IdTaken, InboundEvent } from '../core/event.ts';
+import type { Holder, IdTaken, InboundEvent } from '../core/event.ts';
 import { WHOLE_BODY } from '../core/event.ts';
 import { type FailureSummary, summarise } from '../core/failure.ts';
 import { entryHashOf } from '../core/inbox/inbox-key.ts';
@@ -89,30 +89,6 @@ export function isAnotherEvent(own: EventTraits, held: EventTraits, payload?: 's
   if (own.fingerprint !== undefined && held.fingerprint !== undefined) return own.fingerprint !== held.fingerprint;
   const isOfType = own.types.map(storedType).includes(storedType(held.types[0] ?? ''));
   return !isOfType || (held.fingerprint !== undefined && payload === 'other');
-}
-
-/** It is never hashed, however long it is, so that it always names the shared ID. */
-export const secondIdOf = (eventId: string, { digest }: Pick<Fingerprint, 'digest'>): string => `${eventId}|${digest}`;
-
-/** Removes what {@link secondIdOf} has added. A provider's own ID can end in the same way. */
-export const withoutDigest = (eventId: string): string => eventId.replace(/\|[0-9a-f]{16}$/, '');
-
-/** Whether `part` of an ID also names the first event, and so must not select this second one. */
-export const lacksDigest = (eventId: string, part: string): boolean =>
-  !part.includes(eventId.slice(withoutDigest(eventId).length + 1));
-
-/** How a doubtful second event lists the shared ID among its earlier IDs, which makes the worker of any release park it. */
-export const asCollision = (eventId: string, idRule: number): EarlierId => ({
-  eventId,
-  idRule,
-  onOtherBody: 'ambiguous',
-  shared: 'collision',
-});
-
-/** The ID that a doubtful second event shares with another event, or `undefined` for any other event. */
-export function sharedIdOf({ eventId, earlierIds }: Pick<InboundEvent, 'eventId' | 'earlierIds'>): string | undefined {
-  const first = earlierIds?.[0];
-  return first?.shared === 'collision' && first.eventId === withoutDigest(eventId) ? first.eventId : undefined;
 }
 
 /** The error of a doubtful second event. Its ID names the first event. */

@@ -7,7 +7,6 @@ import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { correctedToken } from '../core/repair.ts';
 import type { EpochMs } from '../core/time.ts';
-import { sharedIdOf } from '../identity/shared-id.ts';
 
 /** The DLQs, by their source queues. */
 export const DLQ_NAMES = ['events', 'outbox', 'deliveries'] as const;
@@ -115,9 +114,7 @@ export const unreadable = (queue: DlqName, message: QueueMessage, problem: strin
 export function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
   if (deadLetter.kind === 'event') {
     const { source, earlierIds = [] } = deadLetter.envelope;
-    // The row under a shared ID is the first event's.
-    const ownIds = earlierIds.filter(({ eventId }) => eventId !== sharedIdOf(deadLetter.envelope));
-    return [deadLetter.identity, ...ownIds.map(({ eventId }) => inboxKey(source, eventId))];
+    return [deadLetter.identity, ...earlierIds.map(({ eventId }) => inboxKey(source, eventId))];
   }
   return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
 }

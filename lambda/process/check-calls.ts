@@ -1,8 +1,9 @@
 /** Stops an attempt that could repeat a step's call which has acted. */
+
 import { quoting } from '../core/failure-kind.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { ANY_STEP, firstOpenCall, mayHaveActed, outlastsKey } from '../core/inbox/open-calls.ts';
-import type { FailureSummary } from '../core/outcome.ts';
+import type { Unconfirmed } from '../core/inbox/row-notes.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
 import type { Attempt } from './store.ts';
 import type { Rerun, Stop, Verdict } from './verdict.ts';
@@ -14,30 +15,37 @@ const MAX_NAMED_STEPS = 10;
 export const lastNoted = ({ claim: { lastError } }: Attempt): string =>
   lastError === undefined ? '' : `. Last noted: ${lastError.name}: ${lastError.message}`;
 
+const parkUnconfirmed = (calls: Unconfirmed): Stop => ({
+  kind: 'park',
+  reason: 'unconfirmed',
+  ...calls,
+  isUncounted: true,
+});
+
 /** Parks an event or message whose open call may be older than its idempotency key; see `core/inbox/open-calls.ts`. */
 export function checkKeyAge(attempt: Attempt): Stop | undefined {
   const { deps, claim } = attempt;
-  const error = oldCallError(claim.openCalls, deps.clock.now());
-  return error && { kind: 'park', reason: 'unconfirmed', error, isUncounted: true };
+  const calls = findOldCalls(claim.openCalls, deps.clock.now());
+  return calls && parkUnconfirmed(calls);
 }
 
 /** Parks a run that has failed because `trackCall` kept a step from starting, whatever error the handler made of that. */
 export function checkStoppedCall(attempt: Attempt, { kind }: Verdict | Rerun): Stop | undefined {
-  const error = attempt.claim.namedCalls?.doubt;
-  if (error !== undefined && ['retry-later', 'failed', 'permanent'].includes(kind))
-    return { kind: 'park', reason: 'unconfirmed', error, isUncounted: true };
+  const doubt = attempt.claim.namedCalls?.doubt;
+  if (doubt !== undefined && ['retry-later', 'failed', 'permanent'].includes(kind)) return parkUnconfirmed(doubt);
   return kind === 'retry-later' ? checkKeyAge(attempt) : undefined;
 }
 
 /** Describes the open calls, if the first may be older than its idempotency key. */
-export function oldCallError(openCalls: InboxRow['openCalls'], now: EpochMs): FailureSummary | undefined {
+export function findOldCalls(openCalls: InboxRow['openCalls'], now: EpochMs): Unconfirmed | undefined {
   const [, calledAt] = firstOpenCall(openCalls) ?? [];
   if (calledAt === undefined || !outlastsKey(calledAt, now)) return undefined;
   const steps = [...(openCalls ?? [])]
     .toSorted(([, a], [, b]) => a - b)
-    .flatMap(([step]) => (step === ANY_STEP ? [] : step));
-  const message = `${mayHaveActed(steps.slice(0, MAX_NAMED_STEPS), 'own')} ${toIso(calledAt)}, and the API may have forgotten its idempotency key. Check the API. If the call acted, finish the work by hand and discard this. If it did not, or only reads, run dlq redrive --process-unconfirmed, which repeats the call`;
-  return { name: 'Unconfirmed', message };
+    .flatMap(([step]) => (step === ANY_STEP ? [] : step))
+    .slice(0, MAX_NAMED_STEPS);
+  const message = `${mayHaveActed(steps, 'own')} ${toIso(calledAt)}, and the API may have forgotten its idempotency key. Check the API. If the call acted, finish the work by hand and discard this. If it did not, or only reads, run dlq redrive --process-unconfirmed, which repeats the call`;
+  return { error: { name: 'Unconfirmed', message }, steps };
 }
 
 /** Parks an event or message again if a step's failure has parked it, because that call may have acted. */

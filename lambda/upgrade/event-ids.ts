@@ -57,7 +57,9 @@ export function allIdsOf(context: IdContext, entry: Entry, current: Current): Id
 
 /** Whether a queued event may still have its former ID. One that has the current ID lists the former one. */
 export const mayHaveFormerId = ({ provider }: Source, event: InboundEvent): boolean =>
-  event.earlierIds?.some(({ idRule }) => idRule === ID_RULE) !== true && formerIdOf(provider, event) !== undefined;
+  event.sharedId === undefined &&
+  event.earlierIds?.some(({ idRule }) => idRule === ID_RULE) !== true &&
+  formerIdOf(provider, event) !== undefined;
 
 function idsByVersion(context: IdContext, entry: Entry, current: Current): Ids {
   const { source, allHeaders } = context;

@@ -6,7 +6,18 @@ import { AMBIGUOUS_ID } from '../core/inbox/inbox-row.ts';
 import { isRecord } from '../core/unknown-value.ts';
 
 /** Returns the row's attributes as this release would have stored them. */
-export function upgradeRow(row: Fields): Fields {
+export const upgradeRow = (row: Fields): Fields => withUnconfirmedSteps(upgradeOlderRow(row));
+
+/** Up to 0.24.0, only the message of the note `unconfirmed` named its steps. */
+function withUnconfirmedSteps(row: Fields): Fields {
+  const { unconfirmed: note } = row;
+  if (!isRecord(note) || note['steps'] !== undefined) return row;
+  const [, names, words] =
+    /^steps? ((?:\S+, )*\S+) may have acted (since|for a twin at)/.exec(String(note['message'])) ?? [];
+  return { ...row, unconfirmed: { ...note, steps: names?.split(', '), ofTwin: words === 'for a twin at' } };
+}
+
+function upgradeOlderRow(row: Fields): Fields {
   const { lastError, source, expiresAt } = row;
   // Up to 0.23.1, the row of an `alsoOnce` name expired with its dedup window.
   if (expiresAt !== undefined && String(source).startsWith(ALSO_SOURCE)) return { ...row, dedupUntil: expiresAt };

@@ -39,7 +39,7 @@ export const isFromExpiredBatch = ({ parked }: WaitState): boolean =>
  * too large to split while its sender waited, or if it has unusable entries. Redriving those entries also sends the
  * whole batch. Events that were already queued or applied become duplicates.
  *
- * A redrive omits discarded entries. Entries never inherit `force`: an operator decides about each one separately.
+ * A redrive omits discarded entries. Entries inherit nothing that was accepted: an operator decides about each one separately.
  *
  * @returns Whether all events were queued. If not, or after a crash, SQS redelivers the batch's message.
  */

@@ -1,3 +1,4 @@
+import { findParkedRisks, redriveVerdict } from '../../cli/dlq/redrive-verdict.ts';
 import { toOutgoing } from '../../cli/dlq/send-dead-letter.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
 import { createKeyRecord } from '../../lambda/adapters/dynamodb/key-record.ts';
@@ -209,6 +210,8 @@ export async function createReceiver(
   return receiver;
 }
 
+const ALL_OVERRIDES = { processExpired: true, processAmbiguous: true, processUnconfirmed: true };
+
 function sentByCommandLine({ id: messageId, body, sentAt, receives }: Message, force: boolean): string {
   const letter = readDeadLetter('events', {
     messageId,
@@ -221,5 +224,7 @@ function sentByCommandLine({ id: messageId, body, sentAt, receives }: Message, f
     attributes: {},
   });
   if (letter.kind === 'unreadable') throw new Error(letter.problem);
-  return toOutgoing(letter, force).body;
+  const { risks } = findParkedRisks(letter, undefined, epochMs(0));
+  const verdict = redriveVerdict(force ? ['age', ...risks] : [], ALL_OVERRIDES);
+  return toOutgoing(letter, verdict.kind === 'send' ? verdict.accepted : []).body;
 }

@@ -2,7 +2,6 @@
 import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { Envelope } from '../../../lambda/core/queue/envelope.ts';
 import { isCurrent } from '../../../lambda/extensions/history/records/history-record.ts';
-import { sharedIdOf } from '../../../lambda/identity/shared-id.ts';
 import type { DeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { plural, printable, shellWord } from '../../base/printable.ts';
@@ -26,7 +25,7 @@ export function searchUnchecked(
 
   const types = new Map(events.map(summaryOf).map(({ key, type }) => [key, type]));
   const mayBeRetry = (envelope: Envelope): boolean =>
-    types.get(inboxKey(envelope.source, sharedIdOf(envelope) ?? envelope.eventId)) === envelope.types[0];
+    types.get(inboxKey(envelope.source, envelope.sharedId ?? envelope.eventId)) === envelope.types[0];
 
   async function whyOf(each: DeadLetter, { key }: Item): Promise<string | undefined> {
     if (keys.has(key)) return SHARED_ID;

@@ -1,6 +1,5 @@
 /** Recognizes the selected entries of one source in any of its batches. */
-import { isBodyEventId } from '../../../lambda/core/inbox/inbox-key.ts';
-import { withoutDigest } from '../../../lambda/identity/shared-id.ts';
+import { isBodyEventId, withoutDigest } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
 import type { LoadedPayload } from '../../aws/operator-history.ts';
 import { groupBy } from '../../base/group-by.ts';

@@ -1,6 +1,7 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import type { ParkReason } from '../../core/outcome.ts';
 import type { QueueMessage } from '../../core/queue/queue-message.ts';
+import { ACCEPTED_ATTRIBUTE } from '../../core/risks.ts';
 import { textAttributes } from './send-batch.ts';
 import { sendMessage } from './send-message.ts';
 
@@ -19,8 +20,7 @@ export const createOutboxDeadLetters = (
   send: (message: QueueMessage, reason: ParkReason): Promise<void> =>
     sendMessage(client, queue.url, {
       MessageBody: message.body,
-      // `force` is removed, because an operator's override of the age check applies to one redrive only.
-      MessageAttributes: textAttributes({ ...message.attributes, force: undefined, reason }),
+      MessageAttributes: textAttributes({ ...message.attributes, [ACCEPTED_ATTRIBUTE]: undefined, reason }),
       ...(queue.isFifo ? fifoIds(message) : {}),
     }),
 });

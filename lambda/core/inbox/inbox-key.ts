@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { stringifyJson } from '../encoding/json.ts';
-import type { InboundEvent } from '../event.ts';
+import type { Fingerprint, InboundEvent } from '../event.ts';
 import { tenantOfKey } from './tenant-keys.ts';
 
 /**
@@ -46,6 +46,16 @@ export const isBodyEventId = (eventId: string): boolean => eventId.startsWith('b
 
 /** `<source>#<event id>`. The key is unambiguous, because source names contain no `#`. */
 export const inboxKey = (source: string, eventId: string): string => `${source}#${eventId}`;
+
+/** The ID of an event whose own ID another event holds. It is never hashed, so that it always names the shared ID. */
+export const secondIdOf = (eventId: string, { digest }: Pick<Fingerprint, 'digest'>): string => `${eventId}|${digest}`;
+
+/** Removes what {@link secondIdOf} has added. A provider's own ID can end in the same way. */
+export const withoutDigest = (eventId: string): string => eventId.replace(/\|[0-9a-f]{16}$/, '');
+
+/** Whether `part` of an ID also names the first event, and so must not select this second one. */
+export const lacksDigest = (eventId: string, part: string): boolean =>
+  !part.includes(eventId.slice(withoutDigest(eventId).length + 1));
 
 /** `<inbox key>#<n>`, n counting from 1; the same on every attempt, so consumers can deduplicate. */
 export const outboxId = (key: string, n: number): string => `${key}#${n}`;

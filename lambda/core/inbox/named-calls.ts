@@ -8,11 +8,12 @@
  *
  * A crash lists nothing. The next attempt that reaches the step lists the call with the time of the crash.
  */
-import type { FailureSummary } from '../outcome.ts';
+
 import type { EpochMs } from '../time.ts';
 import type { ChangeName } from './change-name.ts';
 import { sha256Hex } from './inbox-key.ts';
 import type { NamedCall } from './inbox-row.ts';
+import type { Unconfirmed } from './row-notes.ts';
 
 /** What one attempt knows about the calls under its name. Its steps update it as they run. */
 export interface NamedCalls {
@@ -23,7 +24,7 @@ export interface NamedCalls {
   /** The list as it was last read. */
   listed: readonly NamedCall[];
   /** Set if a twin's call has kept a step from starting. */
-  doubt?: FailureSummary;
+  doubt?: Unconfirmed;
   /** The steps whose calls by twins an operator has checked for this attempt. Those calls then leave the list. */
   readonly confirmed: readonly string[];
 }

@@ -12,8 +12,6 @@ export const ANY_STEP = '*';
 /** Whether the event itself made a call, or its twin. */
 type Caller = 'own' | 'twin';
 
-const WORDS = { own: 'since', twin: 'for a twin at' };
-
 /** Many APIs forget an idempotency key after 24 hours. */
 const LATEST_RETRY = hours(23.5);
 
@@ -26,17 +24,17 @@ export const firstOpenCall = (
 ): readonly [step: string, calledAt: EpochMs] | undefined =>
   [...openCalls].filter(([step]) => step !== ANY_STEP).toSorted(([, a], [, b]) => a - b)[0];
 
-/** Starts the message of a park. {@link confirmedSteps} reads it back, so that an operator confirms only what they saw. */
+/** Starts the message of a park. */
 export const mayHaveActed = (steps: readonly string[], whose: Caller): string =>
-  `step${steps.length > 1 ? 's' : ''} ${steps.join(', ')} may have acted ${WORDS[whose]}`;
+  `step${steps.length > 1 ? 's' : ''} ${steps.join(', ')} may have acted ${whose === 'own' ? 'since' : 'for a twin at'}`;
 
 /**
  * The steps whose calls an operator has checked for this claim: those in the note `unconfirmed`, if the claim has removed
- * it. Only `--process-unconfirmed` does.
+ * it. Only a redrive that accepts those calls does.
  */
 export function confirmedSteps(row: InboxRow, before: InboxRow | undefined, whose: Caller): readonly string[] {
-  const message = row.unconfirmed === undefined ? before?.unconfirmed?.message : undefined;
-  return message?.match(`^steps? ((?:\\S+, )*\\S+) may have acted ${WORDS[whose]}`)?.[1]?.split(', ') ?? [];
+  const lifted = row.unconfirmed === undefined ? before?.unconfirmed : undefined;
+  return lifted !== undefined && (lifted.ofTwin === true) === (whose === 'twin') ? lifted.steps : [];
 }
 
 /**

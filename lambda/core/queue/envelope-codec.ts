@@ -1,9 +1,12 @@
+import { upgradeForcedEvent } from '../../upgrade/overrides.ts';
 import { shorten } from '../encoding/cut-text.ts';
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { OncehookError } from '../errors.ts';
 import type { EarlierId } from '../event.ts';
+import { withoutDigest } from '../inbox/inbox-key.ts';
 import { forTenant, isTenantName, splitTenant } from '../inbox/tenant-keys.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
+import { decodeRisks } from '../risks.ts';
 import { type DurationMs, milliseconds } from '../time.ts';
 import type { Envelope, EnvelopeBody, QueuedEnvelope } from './envelope.ts';
 import type { CompleteWaitState, Parked, WaitState } from './wait-state.ts';
@@ -61,7 +64,7 @@ export function encodeEnvelope(envelope: Envelope): string {
     tenantId: tenant,
     eventId: envelope.eventId,
     idRule: envelope.idRule,
-    earlierIds: envelope.earlierIds,
+    earlierIds: encodeEarlierIds(envelope),
     type,
     ...(baseTypes.length === 0 ? {} : { baseTypes }),
     receivedAtMs: envelope.receivedAt,
@@ -86,11 +89,11 @@ export function decodeEnvelope(text: string): QueuedEnvelope {
       `version ${typeof v === 'number' ? v : 'unknown'}; this code reads ${VERSION} to ${SPLIT_VERSION}`,
     );
   const isDecoded = v === DECODED_VERSION || (v !== VERSION && fields['decodedOffset'] !== undefined);
+  const source = sourceIn(fields);
+  const ids = idsIn(fields);
   return {
-    source: sourceIn(fields),
-    eventId: textIn(fields, 'eventId'),
-    idRule: optional(fields, 'idRule', countIn),
-    earlierIds: optional(fields, 'earlierIds', earlierIdsIn),
+    source,
+    ...ids,
     types: [textIn(fields, 'type'), ...textsIn(fields, 'baseTypes')],
     receivedAt: timeIn(fields, 'receivedAtMs'),
     occurredAt: optional(fields, 'eventTimeMs', timeIn),
@@ -100,7 +103,7 @@ export function decodeEnvelope(text: string): QueuedEnvelope {
     headers: headersIn(fields),
     body: bodyIn(fields),
     ...(isDecoded && { decodedOffset: countIn(fields, 'decodedOffset') }),
-    wait: waitStateIn(fields),
+    wait: waitStateIn(fields, ids.sharedId !== undefined),
   };
 }
 
@@ -133,8 +136,7 @@ function encodeWaitState(wait: WaitState): Fields {
       },
     },
     limitKey: { tenant: wait.limitKey },
-    force: wait.force ? { force: true } : {},
-    onlyAge: { onlyAge: wait.onlyAge },
+    accepted: { accepted: wait.accepted },
     parked: {
       reason: parked?.reason,
       lastError: parked?.lastError,
@@ -147,7 +149,7 @@ function encodeWaitState(wait: WaitState): Fields {
 
 const durationIn = (fields: Fields, name: string): DurationMs => milliseconds(countIn(fields, name));
 
-function waitStateIn(fields: Fields): CompleteWaitState {
+function waitStateIn(fields: Fields, isSecondEvent: boolean): CompleteWaitState {
   const notBefore = optional(fields, 'notBeforeMs', timeIn);
   const postponedSince = optional(fields, 'postponedSinceMs', timeIn);
   const [lineage, hop, early, slot] = ['lineage', 'hop', 'early', 'slot'].map((name) =>
@@ -171,8 +173,7 @@ function waitStateIn(fields: Fields): CompleteWaitState {
       since: timeIn(slot, 'sinceMs'),
     },
     limitKey: optional(fields, 'tenant', textIn),
-    force: fields['force'] === true,
-    onlyAge: fields['onlyAge'] === true || undefined,
+    accepted: decodeRisks(fields['accepted']) ?? upgradeForcedEvent(fields, isSecondEvent),
     parked: parkedIn(fields),
   };
 }
@@ -197,6 +198,20 @@ function textsIn(fields: Fields, name: string): readonly string[] {
   const value = fields[name] ?? [];
   if (!Array.isArray(value)) throw unreadable(`no list in ${name}`);
   return value.map((text: unknown) => (typeof text === 'string' ? text : textIn({}, name)));
+}
+
+/** A shared ID is stored as the first earlier ID, in a form that makes the worker of any release park the event. */
+function encodeEarlierIds({ sharedId, idRule = 0, earlierIds }: Envelope): readonly EarlierId[] | undefined {
+  if (sharedId === undefined) return earlierIds;
+  return [{ eventId: sharedId, idRule, onOtherBody: 'ambiguous', shared: 'collision' }, ...(earlierIds ?? [])];
+}
+
+function idsIn(fields: Fields): Pick<Envelope, 'eventId' | 'idRule' | 'earlierIds' | 'sharedId'> {
+  const ids = { eventId: textIn(fields, 'eventId'), idRule: optional(fields, 'idRule', countIn) };
+  const earlierIds = optional(fields, 'earlierIds', earlierIdsIn);
+  const [first, ...others] = earlierIds ?? [];
+  if (first?.shared !== 'collision' || first.eventId !== withoutDigest(ids.eventId)) return { ...ids, earlierIds };
+  return { ...ids, sharedId: first.eventId, earlierIds: others.length === 0 ? undefined : others };
 }
 
 /** An unknown `onOtherBody` value is read as `ambiguous`, which parks the event. */

@@ -4,11 +4,11 @@
  */
 
 import type { DeadLetters } from '../../adapters/sqs/events-queue.ts';
+import { withoutDigest } from '../../core/inbox/inbox-key.ts';
 import { type InboxRow, isFinished } from '../../core/inbox/inbox-row.ts';
 import { once } from '../../core/once.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type Envelope, toDeadLetter } from '../../core/queue/envelope.ts';
-import { withoutDigest } from '../../identity/shared-id.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { isDeadLettered, withExpiry } from './records/history-record.ts';
 import { isRowOfAnother } from './records/shared-record.ts';

@@ -7,11 +7,12 @@
  *
  * The records under second IDs are written first, and each write can be repeated, so a crash loses no payload or tombstone.
  */
+
 import { OncehookError } from '../../core/errors.ts';
+import { secondIdOf } from '../../core/inbox/inbox-key.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
 import { precedesClaim } from '../../core/queue/wait-state.ts';
-import { secondIdOf } from '../../identity/shared-id.ts';
 import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { StoredPayload } from './adapters/history-item.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
@@ -76,8 +77,8 @@ async function save({ table }: SetAsideDeps, record: HistoryRecord, payload?: St
 export async function underSecondId(
   { table }: SetAsideDeps,
   key: string,
-  { eventId, idRule, earlierIds }: Envelope,
+  { eventId, idRule, earlierIds, sharedId }: Envelope,
 ): Promise<StoredPayload | undefined> {
   const stored = await table.readPayload(key);
-  return stored && { ...stored, envelope: { ...stored.envelope, eventId, idRule, earlierIds } };
+  return stored && { ...stored, envelope: { ...stored.envelope, eventId, idRule, earlierIds, sharedId } };
 }

@@ -1,11 +1,11 @@
 /** Stores an event's body: in its record's item if it is small, and separately if it is large or shared by a batch. */
+
 import { constants, gzipSync } from 'node:zlib';
-import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import { sha256Hex, withoutDigest } from '../../core/inbox/inbox-key.ts';
 import { objectPrefixOf } from '../../core/inbox/tenant-keys.ts';
 import type { BodyStore, Clock } from '../../core/ports.ts';
 import { type Envelope, isStored, unpackBody } from '../../core/queue/envelope.ts';
 import { days, plus } from '../../core/time.ts';
-import { withoutDigest } from '../../identity/shared-id.ts';
 import type { HistoryBodies } from './adapters/history-bodies.ts';
 import type { StoredPayload } from './adapters/history-item.ts';
 import type { HistoryChange } from './records/history-change.ts';

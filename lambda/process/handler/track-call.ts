@@ -76,6 +76,7 @@ function refuseAfterTwin({ clock }: CallDeps, { namedCalls, event }: Claim, call
   if (twin === undefined) return;
   const why = twin.isRefused ? 'which was then parked' : 'and the API may have forgotten its key';
   const message = `${mayHaveActed([call.step], 'twin')} ${toIso(twin.at)}, ${why}. If it only reads or did not act, run dlq redrive --process-unconfirmed. Otherwise discard this, and finish the twin. The twin is ${twin.by}`;
-  namedCalls.doubt ??= summarise(Object.assign(new Error(message), { name: 'Unconfirmed', stack: '' }));
+  const error = summarise(Object.assign(new Error(message), { name: 'Unconfirmed', stack: '' }));
+  namedCalls.doubt ??= { error, steps: [call.step], ofTwin: true };
   throw new RetryLater(1, message);
 }

@@ -61,9 +61,11 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     await store.park(heldBy('token-1'), T0, error, FAILED_ONCE);
     const parked = await read();
 
+    const note = { error, steps: ['pay'] };
+
     for (const stale of [claimed, { ...parked, claimToken: 'older' }])
-      expect(await inbox.noteUnconfirmed(stale, error)).toBe(false);
-    expect([await inbox.noteUnconfirmed(parked, error), (await read()).unconfirmed?.name]).toEqual([true, error.name]);
+      expect(await inbox.noteUnconfirmed(stale, note)).toBe(false);
+    expect([await inbox.noteUnconfirmed(parked, note), (await read()).unconfirmed]).toMatchObject([true, note]);
   });
 
   it.each(['discarded', 'cleared'])('restores a %s row that has no lastError when its hold ends', async (status) => {

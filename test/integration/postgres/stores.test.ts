@@ -209,6 +209,6 @@ describeStores({
 
     expect(await f.send(handle, { event: { idRule: 3, earlierIds } })).toMatchObject({ reason: 'ambiguous-id' });
     expect(await f.send(handle)).toMatchObject({ reason: 'ambiguous-id' });
-    expect([(await f.send(handle, { force: true })).kind, await f.balance()]).toEqual(['processed', 10]);
+    expect([(await f.send(handle, { accepted: ['ambiguous-id'] })).kind, await f.balance()]).toEqual(['processed', 10]);
   },
 });

@@ -46,5 +46,5 @@ it.each([
 ] as const)('keeps the fair-queue group of a message that is redriven to the %s queue', (queue, attributes, tenant) => {
   const letter = readDeadLetter(queue, aMessage(attributes));
 
-  expect(letter.kind !== 'unreadable' && toOutgoing(letter, false)).toMatchObject({ group: tenant, fifo: undefined });
+  expect(letter.kind !== 'unreadable' && toOutgoing(letter, [])).toMatchObject({ group: tenant, fifo: undefined });
 });

@@ -21,7 +21,7 @@ const FULL = {
   wait: {
     notBefore: 1_796_083_260_000,
     postponedSince: 1_796_083_200_000,
-    force: true,
+    accepted: ['age'],
     parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'boom' } },
   },
 } as unknown as Envelope;
@@ -39,7 +39,6 @@ const LEAST = {
   wait: {
     notBefore: undefined,
     postponedSince: undefined,
-    force: false,
     parked: undefined,
   },
 } as unknown as Envelope;
@@ -55,12 +54,16 @@ const LIST = {
 
 describe('a version 1 envelope', () => {
   it.each([
-    ['event-v1.json', FULL],
+    ['event-v1-accepted.json', FULL],
     ['event-v1-stored.json', LEAST],
     ['event-v1-list.json', LIST],
   ])('encodes to the golden file %s, and decodes from it', (name, envelope) => {
     expect(encodeEnvelope(envelope)).toBe(golden(name));
     expect(decodeEnvelope(golden(name))).toEqual(envelope);
+  });
+
+  it('decodes the override of an earlier release to the same envelope', () => {
+    expect(decodeEnvelope(golden('event-v1.json'))).toEqual(FULL);
   });
 
   it('carries any bytes unchanged', async () => {

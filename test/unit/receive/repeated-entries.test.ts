@@ -58,7 +58,7 @@ describe.each(['queued', 'inline'] as const)(
       await deliver(1, 2, 3);
 
       for (const envelope of parked())
-        queues.put(EVENTS, encodeEnvelope({ ...envelope, wait: { ...envelope.wait, force: true } }));
+        queues.put(EVENTS, encodeEnvelope({ ...envelope, wait: { ...envelope.wait, accepted: ['ambiguous-id'] } }));
       await deliver();
       await deliver(1, 2, 3);
 

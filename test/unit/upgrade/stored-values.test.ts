@@ -35,7 +35,21 @@ describe('an inbox row', () => {
 
   it.each([
     ['ambiguity', { ambiguity: errorOf('AmbiguousId'), ...lastError('Error') }, { ambiguity: errorOf('AmbiguousId') }],
-    ['unconfirmed', { store: 'forward', unconfirmed: errorOf('Unconfirmed') }, { unconfirmed: errorOf('Unconfirmed') }],
+    [
+      'unconfirmed',
+      { store: 'forward', unconfirmed: errorOf('Unconfirmed') },
+      { unconfirmed: { error: errorOf('Unconfirmed'), steps: [] } },
+    ],
+    [
+      'the steps of unconfirmed in its message',
+      { unconfirmed: { name: 'Unconfirmed', message: 'steps pay, mail may have acted since 2027, and so on' } },
+      { unconfirmed: { steps: ['pay', 'mail'] } },
+    ],
+    [
+      "a twin's step in that message",
+      { unconfirmed: { name: 'Unconfirmed', message: 'step pay may have acted for a twin at 2027' } },
+      { unconfirmed: { steps: ['pay'], ofTwin: true } },
+    ],
     ['wasReplaced', { wasReplaced: true, ...lastError('Error') }, { wasReplaced: true }],
     ['the error ApplicationReplaced', lastError('ApplicationReplaced'), { wasReplaced: true }],
     ['the error Held', lastError('Held'), { lastError: { name: PARKED_BY_OPERATOR } }],
@@ -83,7 +97,10 @@ it.each([
 ])('a forced redrive of a dead letter with the reason %s and the error %s opens', (reason, name) => {
   const message = `{"v":1,"source":"shop","eventId":"e1","type":"paid","receivedAtMs":1796083200000,"force":true,"reason":"${reason}","lastError":{"name":"${name}","message":"m"},"headers":{},"body":"e30="}`;
 
-  expect(decodeEnvelope(message).wait).toMatchObject({ force: true, parked: { reason, lastError: { name } } });
+  expect(decodeEnvelope(message).wait).toMatchObject({
+    accepted: expect.arrayContaining(['age']),
+    parked: { reason, lastError: { name } },
+  });
 });
 
 it('an event time in milliseconds that was read as seconds stays 1,000 times too large', () => {

@@ -175,7 +175,7 @@ describe('a redrive that fails for long', () => {
     const event = { source: 'shop', eventId: 'e1', types: ['note'], receivedAt: T0, headers: {}, body } as const;
     backlog.queues.put(
       EVENTS,
-      encodeEnvelope({ ...event, wait: { force: true, parked: { reason, lastError: undefined } } }),
+      encodeEnvelope({ ...event, wait: { accepted: ['age'], parked: { reason, lastError: undefined } } }),
     );
     await backlog.runUntil(1000);
     return backlog;
@@ -184,7 +184,7 @@ describe('a redrive that fails for long', () => {
   it.each(['permanent', 'unconfirmed'] as const)('hops as an ordinary message after a park as %s', async (reason) => {
     const backlog = await redriven(reason);
 
-    expect(backlog.queued()).toMatchObject([{ wait: { parked: undefined, force: true, hop: { sentAt: T0 } } }]);
+    expect(backlog.queued()).toMatchObject([{ wait: { parked: undefined, accepted: ['age'], hop: { sentAt: T0 } } }]);
   });
 });
 

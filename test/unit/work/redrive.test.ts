@@ -139,10 +139,10 @@ describe('a redrive', () => {
     expect(receiver.parked()).toMatchObject([{ parked: { reason: 'expired' } }]);
   });
 
-  it('with force applies the event once, regardless of its age', async () => {
+  it('that accepts the age applies the event once, however old it is', async () => {
     const receiver = await make();
-    putEnvelope(receiver, { wait: { force: true }, receivedAt: 1 as never });
-    putEnvelope(receiver, { wait: { force: true }, receivedAt: 1 as never });
+    putEnvelope(receiver, { wait: { accepted: ['age'] }, receivedAt: 1 as never });
+    putEnvelope(receiver, { wait: { accepted: ['age'] }, receivedAt: 1 as never });
 
     await receiver.work();
     await receiver.work();

@@ -5,9 +5,11 @@
  * one that created it. The holder of the row then takes the record, and the other event gets its own under its second ID.
  * `../set-aside.ts` keeps the record of an event that is ignored, or parked without a claim.
  */
+
 import { DEFAULT_TYPE, type Holder } from '../../../core/event.ts';
+import { secondIdOf } from '../../../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../../../core/inbox/inbox-row.ts';
-import { type EventTraits, isAnotherEvent, secondIdOf, traitsOf } from '../../../identity/shared-id.ts';
+import { type EventTraits, isAnotherEvent, traitsOf } from '../../../identity/shared-id.ts';
 import type { HistoryChange } from './history-change.ts';
 import { type HistoryRecord, withExpiry } from './history-record.ts';
 

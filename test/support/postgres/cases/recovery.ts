@@ -57,7 +57,7 @@ export const RECOVERY_CASES = {
 
   async 'finishes an ambiguous event that a forced redrive applied'(f) {
     const ambiguous = await parkAmbiguous(f);
-    await f.crashAfterCommit(f.db.handler(f.credit), { ...ambiguous, force: true });
+    await f.crashAfterCommit(f.db.handler(f.credit), { ...ambiguous, accepted: ['ambiguous-id'] });
 
     expect(await f.send(f.db.handler(f.credit), ambiguous)).toMatchObject({ kind: 'processed' });
     expect([await f.balance(), await f.payloads()]).toEqual([10, ['evt_1']]);

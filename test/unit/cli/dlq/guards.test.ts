@@ -50,7 +50,9 @@ it('an ambiguous event is redriven only with --process-ambiguous and a confirmat
   expect((await run('redrive', '--all', '--process-expired', '--yes')).code).toBe(2);
   expect((await run('redrive', '--all', '--process-ambiguous')).code).toBe(1);
   expect((await run('redrive', '--all', '--process-ambiguous', '--yes')).code).toBe(0);
-  expect(scene.queues.events.sent.map(({ body }) => decodeEnvelope(body).wait.force)).toEqual([true]);
+  expect(scene.queues.events.sent.map(({ body }) => decodeEnvelope(body).wait.accepted)).toEqual([
+    ['age', 'ambiguous-id'],
+  ]);
 });
 
 it('a redriven event has its source as its fair-queue group', async () => {

@@ -26,7 +26,11 @@ describe('dlq redrive', () => {
     const sent = scene.queues.events.sent.map(({ body }) => decodeEnvelope(body));
     expect(sent.map(({ eventId }) => eventId).sort()).toEqual(Array.from({ length: 25 }, (_, n) => `evt_${n}`).sort());
     for (const envelope of sent) {
-      expect(envelope.wait).toMatchObject({ parked: { reason: 'max-attempts' }, force: false, notBefore: undefined });
+      expect(envelope.wait).toMatchObject({
+        parked: { reason: 'max-attempts' },
+        accepted: undefined,
+        notBefore: undefined,
+      });
       expect(envelope.body).toEqual({ kind: 'inline', bytes: Buffer.from(BODY) });
     }
   });
@@ -114,7 +118,7 @@ describe('dlq redrive', () => {
     expect(
       scene.queues.events.sent
         .map(({ body }) => decodeEnvelope(body))
-        .map(({ eventId, wait }) => [eventId, wait.force])
+        .map(({ eventId, wait }) => [eventId, wait.accepted !== undefined])
         .sort(),
     ).toEqual([
       ['evt_1', true],
@@ -253,7 +257,7 @@ describe('redriving the outbox DLQ', () => {
     await run('redrive', '--queue', 'outbox', '--all', '--process-expired', '--yes');
 
     expect(left.code).toBe(2);
-    expect(scene.queues.outbox.sent).toMatchObject([{ attributes: { ...ATTRIBUTES, force: 'true' } }]);
+    expect(scene.queues.outbox.sent).toMatchObject([{ attributes: { ...ATTRIBUTES, force: '["age"]' } }]);
   });
 
   it('skips a message that has no outbox ID', async () => {

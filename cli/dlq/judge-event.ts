@@ -1,0 +1,101 @@
+/** Decides whether a parked event may be redriven. An event has risks that its park reason and its row do not show. */
+import { isBeforeCutover, isParkedForCutover } from '../../lambda/core/inbox/cutover.ts';
+import { type DedupWindow, mayBeForgotten, type ReadWindows } from '../../lambda/core/inbox/dedup-window.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import type { Clock } from '../../lambda/core/ports.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
+import type { Risk } from '../../lambda/core/risks.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import { isAccessDenied } from '../aws/explain-error.ts';
+import type { OperatorInbox } from '../aws/operator-inbox.ts';
+import { type RedriveOverrides, type RedriveVerdict, redriveVerdict } from './redrive-verdict.ts';
+import type { DlqChoice } from './select-messages.ts';
+
+export interface JudgeDeps {
+  readonly inbox: Pick<OperatorInbox, 'read'>;
+  readonly clock: Pick<Clock, 'now'>;
+  /** If the dedup window is unknown, only messages parked as expired count as expired. */
+  readonly window: DedupWindow | undefined;
+  readonly deployment?: Pick<Deployment, 'sources'>;
+}
+
+/** The checks that depend on the whole run of the command. */
+export interface RunChecks {
+  readonly readWindows: ReadWindows;
+  /** Whether the operator decided about a second event without knowing that the first would be applied. */
+  readonly isFirstUnsettled: (envelope: Envelope) => Promise<boolean>;
+}
+
+interface ParkedEvent {
+  readonly envelope: Envelope;
+  readonly rowKey: string;
+  /** The result of `findParkedRisks`. */
+  readonly risks: readonly Risk[];
+}
+
+export async function judgeEvent(
+  deps: JudgeDeps,
+  { envelope, rowKey, risks: parked }: ParkedEvent,
+  options: RedriveOverrides & Pick<DlqChoice, 'id' | 'keys'>,
+  { readWindows, isFirstUnsettled }: RunChecks,
+): Promise<RedriveVerdict | { readonly kind: 'before-cutover' | 'first-unsettled' }> {
+  // A refusal needs no further read. The age is judged below, because a corrected `parkBefore` can lift it.
+  const others = parked.filter((risk) => risk !== 'age');
+  const early = redriveVerdict(others, options);
+  if (early.kind !== 'send') return early;
+
+  // Other code has probably applied some of the events from before `parkBefore`, so each needs its own decision.
+  const isDecided = options.processExpired === true && (options.id !== undefined || options.keys?.size === 1);
+  const needsCorrectedTime = isParkedForCutover(envelope) && !isDecided;
+  if (needsCorrectedTime && (await sideOfCutover(deps, envelope)) !== 'after') return { kind: 'before-cutover' };
+  const isOld =
+    (parked.includes('age') && !needsCorrectedTime) ||
+    (await mayBeUnknownToInbox(deps, envelope, rowKey, readWindows)) ||
+    (options.processExpired === true && (await isRepairOfForgottenEvent(deps, envelope)));
+  // The row of the first event with a shared ID may have expired too, and the worker would then see no doubt.
+  const doubt: readonly Risk[] = isOld && envelope.sharedId !== undefined ? ['ambiguous-id'] : [];
+  const risks: readonly Risk[] = isOld ? [...doubt, ...others, 'age'] : others;
+
+  const verdict = redriveVerdict(risks, options);
+  if (verdict.kind !== 'send') return verdict;
+  if (risks.includes('ambiguous-id') && (await isFirstUnsettled(envelope))) return { kind: 'first-unsettled' };
+  // Accepting the age also overrides `parkBefore`, whatever parked the event.
+  if (isOld && !isDecided) {
+    // A failed read stops the redrive, unless it can never succeed, as with an older operator role.
+    const side = await sideOfCutover(deps, envelope).catch((error: unknown) => {
+      if (!isAccessDenied(error)) throw error;
+    });
+    if (side === 'before') return { kind: 'before-cutover' };
+  }
+  return verdict;
+}
+
+/** Compares the event with the deployed `parkBefore`. `undefined` without the option, whose removal proves nothing. */
+async function sideOfCutover({ deployment }: JudgeDeps, envelope: Envelope): Promise<'before' | 'after' | undefined> {
+  const source = (await deployment?.sources())?.get(withoutTenant(envelope.source));
+  if (source?.parkBefore === undefined) return undefined;
+  return isBeforeCutover(source, envelope) ? 'before' : 'after';
+}
+
+/**
+ * Whether the inbox may have lost the record that the event was applied. After the dedup window has ended, the event's
+ * state is known only if its inbox row still exists, as a parked event's row does. The row of a batch delivery does not
+ * show whether the batch's entries were applied.
+ */
+const mayBeUnknownToInbox = async (
+  { inbox, clock, window }: JudgeDeps,
+  envelope: Envelope,
+  key: string,
+  readWindows: ReadWindows,
+): Promise<boolean> =>
+  window !== undefined &&
+  // A repair's row never expires.
+  !isRepairSource(envelope.source) &&
+  (await mayBeForgotten(envelope, clock.now(), window, readWindows)) &&
+  (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
+
+/** Whether the worker would park a repair as `expired`. Without the override, that decision is left to the worker. */
+const isRepairOfForgottenEvent = async ({ inbox }: JudgeDeps, { source, eventId }: Envelope): Promise<boolean> =>
+  isRepairSource(source) && (await inbox.read(inboxKey(originalSource(source), eventId))) === undefined;
