@@ -19,6 +19,7 @@ const ENTRIES = {
     export { createReceiveFunction } from './lambda/entry/receive-function.ts';
     export { createWorkFunction } from './lambda/entry/work-function.ts';
     export { createConsumeFunction } from './lambda/entry/consume-function.ts';
+    export { createKeepFunction } from './lambda/entry/keep-function.ts';
     export { run } from './cli/run.ts';
     export { createOperatorHistory } from './cli/aws/operator-history.ts';
     export { createOperatorInbox } from './cli/aws/operator-inbox.ts';

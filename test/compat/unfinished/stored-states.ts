@@ -1,4 +1,4 @@
-/** Restores the tables and queues that a release left. With `RECORD_SHAPE`, it first records those that are missing. */
+/** Restores the tables, queues and buckets that a release left. With `RECORD_SHAPE`, it first records those that are missing. */
 import { appendFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AttributeValue, PutItemCommand } from '@aws-sdk/client-dynamodb';
@@ -11,7 +11,11 @@ import { loadBundle } from '../../support/releases/bundles.ts';
 import { decodeDump, encodeDump, FIXTURES, linesOf } from '../../support/releases/fixtures.ts';
 import type { Runtime } from '../../support/releases/two-releases.ts';
 
-type Stack = Pick<Awaited<ReturnType<typeof createTestSystem>>, 'clock' | 'items' | 'queues' | 'stage'>;
+type Stack = Pick<Awaited<ReturnType<typeof createTestSystem>>, 'clock' | 'items' | 'queues' | 'stage'> &
+  Partial<Record<(typeof BUCKETS)[number], Map<string, Uint8Array>>>;
+
+/** The test system's names for its S3 objects. */
+const BUCKETS = ['stored', 'kept'] as const;
 
 /** One line of a fixture. */
 interface StoredState {
@@ -20,6 +24,8 @@ interface StoredState {
   readonly now: EpochMs;
   readonly tables: Readonly<Record<string, readonly Record<string, AttributeValue>[]>>;
   readonly sqs: SavedQueues;
+  /** Absent from the states that were recorded before 0.24.0. */
+  readonly s3?: Readonly<Record<string, readonly (readonly [string, Uint8Array])[]>>;
   /** What the writer returned, such as the calls that it made to an API. */
   readonly observed: unknown;
 }
@@ -27,12 +33,16 @@ interface StoredState {
 const { RECORD_SHAPE, RECORD_BUNDLES } = process.env;
 const STORED_TABLES = [TABLES.inbox, TABLES.outbox, TABLES.sequences, TABLES.accounts, HISTORY_CONFIG.table];
 
-async function save({ clock, items, queues }: Stack): Promise<Pick<StoredState, 'now' | 'tables' | 'sqs'>> {
+async function save(stack: Stack): Promise<Pick<StoredState, 'now' | 'tables' | 'sqs' | 's3'>> {
+  const { clock, items, queues } = stack;
+  const s3 = Object.fromEntries(BUCKETS.map((name) => [name, [...(stack[name] ?? [])]]));
   const tables = await Promise.all(STORED_TABLES.map(async (table) => [table, await items(table)] as const));
-  return { now: clock.now(), tables: Object.fromEntries(tables), sqs: queues.save() };
+  return { now: clock.now(), tables: Object.fromEntries(tables), sqs: queues.save(), s3 };
 }
 
-async function restore({ clock, queues, stage }: Stack, { now, tables, sqs }: StoredState): Promise<void> {
+async function restore(stack: Stack, { now, tables, sqs, s3 }: StoredState): Promise<void> {
+  const { clock, queues, stage } = stack;
+  for (const name of BUCKETS) for (const [key, bytes] of s3?.[name] ?? []) stack[name]?.set(key, bytes);
   for (const [TableName, items] of Object.entries(tables)) {
     for (const Item of items) await stage.client.send(new PutItemCommand({ TableName, Item }));
   }
