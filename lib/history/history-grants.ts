@@ -46,8 +46,9 @@ export function historyGrants({
       query([HISTORY.timeIndex, HISTORY.bodyIndex]),
       allow(['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       putBodies(),
-      // The cleanup parks the events that only history has. The keys are hashes.
-      allow(['s3:ListBucket'], parked.bucketArn),
+      // The cleanup parks the events that only history has. Without `s3:ListBucket`, S3 would also report a missing body
+      // as access denied. The keys are hashes.
+      allow(['s3:ListBucket'], [parked.bucketArn, bucket.bucketArn]),
       allow(
         [
           'sqs:SendMessage',

@@ -28,10 +28,13 @@ const TIME_FOR_A_PAGE = seconds(2);
 /**
  * Deletes separately stored bodies that are past their retention and that no record refers to, moves records out of the
  * unsorted timeline, and parks the events that no queue can still have.
+ *
+ * @throws The first error of a record, but only after the others have had their turn.
  */
 export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promise<void> {
   const { table, historyBodies, clock, adopt } = deps;
   const startedAt = clock.now();
+  const errors: unknown[] = [];
 
   async function forEachDue(
     timeline: Timeline | typeof UNSORTED_TIMELINE,
@@ -43,7 +46,7 @@ export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promis
       let from: string | undefined;
       while (between(clock.now(), endsAt) > TIME_FOR_A_PAGE) {
         const due = await table.query({ ...query, partition, from });
-        await Promise.all(due.map(({ key }) => visit(key)));
+        await Promise.all(due.map(({ key }) => visit(key).catch((error) => errors.push(error))));
         if (due.length < ITEMS_AT_ONCE) return;
         from = `${due.at(-1)?.position}0`;
       }
@@ -64,6 +67,7 @@ export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promis
     });
     if (adopt !== undefined)
       for (const timeline of ['parked', 'queued'] as const) await forEachDue(timeline, adopt, QUEUE_RETENTION);
+    if (errors.length > 0) throw errors[0];
   } finally {
     const overdue = await cleanupDelay(table, startedAt);
     // Short delays are not reported, because the index can still list the bodies that this run has just deleted.

@@ -23,6 +23,23 @@ it("history's cleanup parks an event although one of another type has finished u
   expect(await k.json('dlq list')).toMatchObject([{ eventId: 'e1', reason: 'no-handler' }]);
 });
 
+it("history's cleanup parks the other events if one's body cannot be read, and then fails", async () => {
+  const k = await aKeeper();
+  const ids = Array.from({ length: 60 }, (_, n) => `e${n}`);
+  await k.deliver('large', 'broken', { text: noise(500_000) });
+  for (const id of ids) await k.deliver(id, 'broken');
+  await k.workAll(HISTORY_QUEUE);
+  for (const { id } of k.queues.messages(DEAD_LETTERS)) k.queues.delete(DEAD_LETTERS, id);
+  k.clock.advance(days(15));
+  const { get } = k.objects;
+  k.objects.get = () => Promise.reject(new Error('AccessDenied'));
+
+  await expect(k.cleanUp()).rejects.toThrow('AccessDenied');
+
+  k.objects.get = get;
+  expect(await k.json('dlq list')).toHaveLength(ids.length);
+});
+
 it('a discard in the console names the entry that keeps a body from being erased', async () => {
   const k = await aKeeper({ isOff: true });
   await k.deliverBatch([0, 1].map((n) => ({ id: `e${n}`, type: 'broken', text: noise(9000) })));
