@@ -53,7 +53,7 @@ export async function scanParked(
 
   async function* pages(): AsyncGenerator<readonly DeadLetter[], undefined> {
     unkept = await waitForKeeper(parked, queues, clock, interruption);
-    const items = narrow((await Promise.all(queues.map(parked.list))).flat());
+    const items = narrow((await Promise.all(queues.map((name) => parked.list(name)))).flat());
     size = items.length;
     for await (const page of parked.loadPages(items)) {
       // What is parked must stay readable while the inbox is unavailable.

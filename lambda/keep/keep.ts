@@ -57,22 +57,35 @@ export async function keep(
 
 const RUN_EVERY = seconds(60);
 
+/**
+ * When a run stops listing. S3 returns 1,000 keys at a time, and the rest of the keeper's 50 seconds must suffice to sort
+ * them and report the counts.
+ */
+const LIST_FOR = seconds(20);
+
+/** When a run gives up its search for unused copies, which reads every parked event. */
+const SEARCH_FOR = seconds(40);
+
 /** How many items one run examines. Each costs a read in S3 and in the inbox, for as long as it is parked. */
 export const EXAMINED_PER_RUN = 100;
 
 /**
  * The run of each minute: deletes settled items, replaces missing copies, and reports how many items are left. An hour's
  * first run also deletes unused copies, so a run that fails or is late delays that by only an hour.
+ *
+ * If the bucket is too large to list in time, the counts are lower bounds, and the run changes nothing.
  */
 export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promise<void> {
   const { store, readRows, clock, log } = deps;
   const now = clock.now();
-  const items = (await Promise.all(DLQ_NAMES.map(store.list))).flat();
+  const isLate = (): boolean => clock.now() - now > LIST_FOR;
+  const items = (await Promise.all(DLQ_NAMES.map((name) => store.list(name, isLate)))).flat();
   const deleted: DlqName[] = [];
   try {
     const turn = turnOf(items, now);
     // A discard deletes an item before its copy. The copies are listed before the items are read, so that its copy stays deleted.
-    const copies = new Set(turn.some(({ queue }) => queue === 'events') ? await store.listCopies() : []);
+    const copies = new Set(turn.some(({ queue }) => queue === 'events') ? await store.listCopies(isLate) : []);
+    if (isLate()) return log.write('WARN', 'the bucket was not listed in time, so the counts may be too low', {});
     for await (const page of store.loadPages(turn)) {
       for (const each of page) {
         if (each.copy === undefined || copies.has(each.copy)) continue;
@@ -93,7 +106,7 @@ export async function review(deps: KeepDeps, queues: readonly DlqName[]): Promis
       queues.map((name) => ({ name: PARKED_METRICS[name], value: countOf(name) + (name === 'outbox' ? orphans : 0) })),
     );
   }
-  if (now % hours(1) < RUN_EVERY) await deleteUnusedCopies(store, now);
+  if (now % hours(1) < RUN_EVERY) await deleteUnusedCopies(store, now, () => clock.now() - now > SEARCH_FOR);
 }
 
 /** The items whose turn it is. An outbound webhook has no inbox row, so nothing settles it. */
@@ -103,11 +116,14 @@ function turnOf(all: readonly ParkedItem[], now: EpochMs): readonly ParkedItem[]
   return items.slice(turn * EXAMINED_PER_RUN, (turn + 1) * EXAMINED_PER_RUN);
 }
 
-async function deleteUnusedCopies(store: ParkedStore, now: EpochMs): Promise<void> {
+async function deleteUnusedCopies(store: ParkedStore, now: EpochMs, isLate: () => boolean): Promise<void> {
   const yesterday = copiesOf(plus(now, -days(1)));
-  const unused = new Set((await store.listCopies()).filter((key) => key < yesterday));
+  const unused = new Set((await store.listCopies(isLate)).filter((key) => key < yesterday));
   if (unused.size === 0) return;
-  for await (const page of store.loadObjects(await store.list('events')))
+  for await (const page of store.loadObjects(await store.list('events', isLate))) {
+    // An item that has not been read may use any of the copies.
+    if (isLate()) return;
     for (const { copy = '' } of page) unused.delete(copy);
+  }
   await store.remove([...unused]);
 }

@@ -81,11 +81,11 @@ export function createParkedStore(objects: ObjectStore, bucket: string) {
     }
   }
 
-  /** The queue's items, in the order in which they were first parked. */
-  async function list(queue: DlqName): Promise<readonly ParkedItem[]> {
+  /** The queue's items, in the order in which they were first parked. With `isLate`, some may be missing. */
+  async function list(queue: DlqName, isLate?: () => boolean): Promise<readonly ParkedItem[]> {
     const items = new Map<string, ParkedItem & { keys: string[] }>();
     const { compare } = new Intl.Collator('en', { numeric: true });
-    const named = (await objects.list(bucket, `${queue}/`)).map((key) => ({ key, name: lastPartOf(key) }));
+    const named = (await objects.list(bucket, `${queue}/`, isLate)).map((key) => ({ key, name: lastPartOf(key) }));
     for (const { key, name } of named.toSorted((a, b) => compare(a.name, b.name))) {
       const prefix = key.slice(0, -name.length);
       const item = items.get(prefix) ?? { queue, identityHash: key.split('/')[1] ?? '', keys: [] };
@@ -136,7 +136,7 @@ export function createParkedStore(objects: ObjectStore, bucket: string) {
       return bytes !== undefined && isStored(body) ? objects.put(body.key, bytes) : undefined;
     },
     /** The keys of the copied bodies. Each ends with its body's hash. */
-    listCopies: (): Promise<readonly string[]> => objects.list(bucket, 'bodies/'),
+    listCopies: (isLate?: () => boolean): Promise<readonly string[]> => objects.list(bucket, 'bodies/', isLate),
     /** Deletes objects or copies, in order. */
     async remove(keys: readonly string[] = []): Promise<void> {
       for (const key of keys) await objects.delete({ bucket, key });

@@ -286,7 +286,7 @@ export async function takeSnapshot() {
       return [key, count];
     }),
   );
-  const parked = await Promise.all(DLQ_NAMES.map(parkedIn(aws).list));
+  const parked = await Promise.all(DLQ_NAMES.map((name) => parkedIn(aws).list(name)));
   return { rows, parked, counts: Object.fromEntries(counts), secrets: aws.secrets };
 }
 

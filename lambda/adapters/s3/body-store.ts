@@ -10,8 +10,8 @@ export interface ObjectStore extends BodyStore {
   put(key: string, bytes: Uint8Array, bucket?: string): Promise<StoredBody>;
   /** Succeeds if the object does not exist. */
   delete(at: StoredBody): Promise<void>;
-  /** Every key with this prefix. */
-  list(bucket: string, prefix: string): Promise<readonly string[]>;
+  /** Every key with this prefix. It stops after the page at which `isLate` returns true. */
+  list(bucket: string, prefix: string, isLate?: () => boolean): Promise<readonly string[]>;
 }
 
 /**
@@ -48,10 +48,10 @@ export function createBodyStore(bodiesBucket: string, requestTimeoutMs = 3000): 
         throw queueUnavailable('delete a body', error);
       }
     },
-    async list(bucket, prefix) {
+    async list(bucket, prefix, isLate) {
       const { s3, client } = await load();
       try {
-        return await s3.listKeys(client, bucket, prefix);
+        return await s3.listKeys(client, bucket, prefix, isLate);
       } catch (error) {
         throw queueUnavailable('list a bucket', error);
       }

@@ -3,9 +3,16 @@ import { paginateListObjectsV2, type S3Client } from '@aws-sdk/client-s3';
 
 export { DeleteObjectCommand, GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 
-export async function listKeys(client: S3Client, Bucket: string, Prefix: string): Promise<readonly string[]> {
+export async function listKeys(
+  client: S3Client,
+  Bucket: string,
+  Prefix: string,
+  isLate?: () => boolean,
+): Promise<readonly string[]> {
   const keys: string[] = [];
-  for await (const { Contents = [] } of paginateListObjectsV2({ client }, { Bucket, Prefix }))
+  for await (const { Contents = [] } of paginateListObjectsV2({ client }, { Bucket, Prefix })) {
     keys.push(...Contents.flatMap(({ Key }) => Key ?? []));
+    if (isLate?.() === true) break;
+  }
   return keys;
 }
