@@ -14,6 +14,7 @@ import {
 import { once } from '../../lambda/core/once.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { type HistoryConfig, readHistoryConfig } from '../../lambda/environment.ts';
+import { DLQ_NAMES, type DlqName } from '../../lambda/keep/dead-letter.ts';
 import { withExplainedErrors } from './explain-error.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import type { Resources } from './resources.ts';
@@ -22,7 +23,13 @@ import type { Resources } from './resources.ts';
 export type OwnTable = 'inbox' | 'outbox' | 'sequences';
 
 /** The event source of a mapping. */
-export type MappingOrigin = 'events queue' | 'outbox stream' | 'outbox queue' | 'deliveries queue' | 'history queue';
+export type MappingOrigin =
+  | 'events queue'
+  | 'outbox stream'
+  | 'outbox queue'
+  | 'deliveries queue'
+  | 'history queue'
+  | `${DlqName} DLQ`;
 
 /** What determines how far back event history reaches. */
 export interface HistorySpan {
@@ -114,12 +121,19 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
       const history = (await listed()).filter(
         (each) => each.FunctionArn === events[0]?.FunctionArn && !events.includes(each),
       );
+      const keeper: Partial<Record<MappingOrigin, Mappings>> = {};
+      // A stack without the bucket of parked work has no keeper.
+      for (const name of resources.parkedBucket === undefined ? [] : DLQ_NAMES) {
+        const url = resources[`${name}DlqUrl`];
+        if (url !== undefined) keeper[`${name} DLQ`] = await ofQueue(url);
+      }
       return {
         'events queue': events,
         ...(resources.historyTable !== undefined && events.length > 0 && { 'history queue': history }),
         'outbox stream': await mappingsOf((arn) => arn.includes(`:table/${outboxTable}/stream/`)),
         'outbox queue': await ofQueue(outboxUrl),
         ...(deliveriesUrl !== undefined && { 'deliveries queue': await ofQueue(deliveriesUrl) }),
+        ...keeper,
       };
     },
     /** The concurrency that functions without a reservation share in this account and Region. */

@@ -122,10 +122,9 @@ describe('doctor --deep diagnoses', () => {
 
   it('each missing permission that the self-test can check', async () => {
     const access = await openSelfTestAccess(place);
-    // Permissions that the self-test does not check. History's bucket is among them because the worker cannot list it,
-    // so S3 would report a missing object there as access denied. Only its cleanup lists the bucket of parked work.
+    // Permissions that the self-test does not check. Only history's cleanup lists the bucket of parked work.
     const withoutProbe =
-      / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures| s3:(Put|Delete)Object|historybucket|^work .*parked|documents\.json/i;
+      / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures|^(?!keep)\w+ s3:(Put|Delete)Object|^work .*parked|documents\.json/i;
     const grants = aws.gateway.iam.grants.filter((grant) => !withoutProbe.test(nameOf(grant)));
     const unnoticed: string[] = [];
     for (const grant of grants) {
@@ -142,6 +141,7 @@ describe('doctor --deep diagnoses', () => {
 
   it.each([
     [/^work dynamodb:PutItem .*Outbox/, /^work function: dynamodb:PutItem on .*Outbox.* the role lacks/],
+    [/^keep s3:PutObject/, /^keep function: s3:PutObject on .*parked.* the role lacks s3:PutObject/],
     [/^receive s3:PutObject .*bodies/, /^large body: s3:PutObject on the bodies bucket .* the role lacks/],
   ])('the removed permission %s, without failing an event', async (removed, message) => {
     const { iam } = aws.gateway;
@@ -159,6 +159,13 @@ describe('doctor --deep diagnoses', () => {
       fail: ['mapping of the outbox stream: is Disabled. Enable it in Lambda.'],
       warn: ['synthetic events: not sent. Fix the mapping of the outbox stream first.'],
     });
+  });
+
+  it('a disabled mapping of the keeper', async () => {
+    await aws.mappings.pause('keep');
+    onTestFinished(() => aws.mappings.resume('keep'));
+
+    expect((await deepDoctor(aws)).fail).toContain('mapping of the events DLQ: is Disabled. Enable it in Lambda.');
   });
 
   it('a bundle that cannot load', async () => {

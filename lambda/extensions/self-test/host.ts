@@ -1,5 +1,5 @@
 import type { SQSRecord } from 'aws-lambda';
-import type { BodyStore } from '../../core/ports.ts';
+import type { ObjectStore } from '../../adapters/s3/body-store.ts';
 import type { Environment } from '../../environment.ts';
 import type { ConsumeParts, ReceiveParts, Serve, WorkParts } from '../../function-parts.ts';
 
@@ -26,5 +26,5 @@ export type QueueHost = (Applying<'work', WorkParts> | Applying<'consume', Consu
 export type Host =
   | ReceiveHost
   | QueueHost
-  | { readonly name: 'keep'; readonly objects: Pick<BodyStore, 'get'> }
+  | { readonly name: 'keep'; readonly objects: ObjectStore }
   | { readonly name: 'dispatch' | 'sweep' | 'deliver' | 'reconcile' };

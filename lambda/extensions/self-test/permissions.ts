@@ -1,6 +1,7 @@
 /**
  * Checks that a function reaches its services and has its permissions, with requests that cannot change anything: writes
- * have a condition that is never true, and batches are empty. A failed condition shows that the request was authorized.
+ * have a condition that is never true, and batches are empty. Only the keeper writes, an empty object that it deletes again.
+ * A failed condition shows that the request was authorized.
  * A validation error does not, because AWS validates some requests before it authorizes them.
  *
  * @see https://github.com/ExtendDB/extenddb/blob/063490208335225545eb56eb645cc584f48dfe54/crates/server/src/leading_keys.rs
@@ -24,10 +25,13 @@ import {
   SendMessageBatchCommand,
 } from '@aws-sdk/client-sqs';
 import { buildSample } from '../../adapters/dynamodb/window-record.ts';
+import type { ObjectStore } from '../../adapters/s3/body-store.ts';
 import { createClient } from '../../adapters/sdk-client.ts';
 import { createSqsClient } from '../../adapters/sqs/client.ts';
 import { SEQUENCES, WINDOWS_KEY } from '../../contract.ts';
 import { isOncehookError } from '../../core/errors.ts';
+import { once } from '../../core/once.ts';
+import type { BodyStore } from '../../core/ports.ts';
 import { type Permission, SELF_TEST_SOURCE } from '../../core/self-test.ts';
 import { fieldsOf, memberAt } from '../../core/unknown-value.ts';
 import { readHistoryConfig, readKnown, readTargetsConfig } from '../../environment.ts';
@@ -55,7 +59,7 @@ interface PermissionsResult {
   readonly inconclusive: readonly Permission[];
 }
 
-/** Runs the probes of one function. Lambda's polling and S3 writes are left to the synthetic events. */
+/** Runs the probes of one function. Lambda's polling and the other functions' S3 writes are left to the synthetic events. */
 export async function checkPermissions(host: Host, tables: TableActions): Promise<PermissionsResult> {
   const [results, buses] = await Promise.all([
     Promise.all(probesOf(host, tables).map(runProbe)),
@@ -126,19 +130,13 @@ function probesOf(host: Host, actionsOf: TableActions): readonly Probe[] {
   switch (host.name) {
     case 'receive':
       return applying;
-    case 'work': {
-      const bucket = host.config.bodiesBucket;
+    case 'work':
       return [
         ...applying,
         ...onTable(history?.table, ['DeleteItem']),
         ...[config.eventsQueueUrl, history?.queueUrl].flatMap((url) => onQueue(url, POLL)),
-        {
-          action: 's3:GetObject',
-          resource: bucket,
-          send: () => host.parts.bodies.get({ bucket, key: `${SELF_TEST_SOURCE}/probe` }),
-        },
+        ...[config.bodiesBucket, history?.bucket].flatMap((bucket) => readsBucket(host.parts.bodies, bucket)),
       ];
-    }
     case 'consume':
       return [...applying, ...onQueue(config.outboxQueueUrl, POLL)];
     case 'dispatch':
@@ -151,11 +149,8 @@ function probesOf(host: Host, actionsOf: TableActions): readonly Probe[] {
         ...[config.eventsDlqUrl, config.outboxDlqUrl, config.deliveriesDlqUrl].flatMap((url) =>
           onQueue(url, ['DeleteMessage', 'GetQueueAttributes']),
         ),
-        ...[config.bodiesBucket, config.parkedBucket].map((bucket = '') => ({
-          action: 's3:GetObject',
-          resource: bucket,
-          send: () => host.objects.get({ bucket, key: `${SELF_TEST_SOURCE}/probe` }),
-        })),
+        ...[config.bodiesBucket, config.parkedBucket].flatMap((bucket) => readsBucket(host.objects, bucket)),
+        ...writesBucket(host.objects, config.parkedBucket),
       ];
     case 'deliver':
       return [...onQueue(config.deliveriesQueueUrl, [...SEND, ...POLL]), ...onSecret(config.signingSecretId)];
@@ -223,6 +218,26 @@ function onQueue(QueueUrl: string | undefined, actions: readonly string[]): read
     DeleteMessage: () => sqs.send(new DeleteMessageBatchCommand(empty)),
     ChangeMessageVisibility: () => sqs.send(new ChangeMessageVisibilityBatchCommand(empty)),
     GetQueueAttributes: () => sqs.send(new GetQueueAttributesCommand({ QueueUrl })),
+  });
+}
+
+/** The key is outside the prefixes that the keeper and the commands list. */
+const PROBE_KEY = `${SELF_TEST_SOURCE}/probe`;
+
+/** It also fails without `s3:ListBucket`, because S3 then reports the missing object as access denied. */
+const readsBucket = (objects: Pick<BodyStore, 'get'>, bucket: string | undefined): readonly Probe[] =>
+  bucket === undefined
+    ? []
+    : select('s3', bucket, ['GetObject'], { GetObject: () => objects.get({ bucket, key: PROBE_KEY }) });
+
+function writesBucket(objects: ObjectStore, bucket: string | undefined): readonly Probe[] {
+  if (bucket === undefined) return [];
+  const key = `${PROBE_KEY}-write`;
+  const put = once(() => objects.put(key, new Uint8Array(), bucket));
+  const remove = () => objects.delete({ bucket, key });
+  return select('s3', bucket, ['PutObject', 'DeleteObject'], {
+    PutObject: put,
+    DeleteObject: () => put().then(remove, remove),
   });
 }
 
