@@ -9,9 +9,10 @@ import { precedesClaim } from '../../lambda/core/queue/wait-state.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import type { HistoryRecord } from '../../lambda/extensions/history/records/history-record.ts';
 import { readOwnRecord } from '../../lambda/extensions/history/records/shared-record.ts';
+import { compareWithRow } from '../../lambda/identity/parked-payload.ts';
+import { compareWithRecord } from '../../lambda/identity/same-payload.ts';
 import { type EventTraits, isAnotherEvent, traitsOf } from '../../lambda/identity/shared-id.ts';
 import { bodyHashOf, type DeadLetter, NO_MESSAGE } from '../../lambda/keep/dead-letter.ts';
-import { comparePayload } from '../../lambda/keep/settled.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 
 type ParkedEvent = Extract<DeadLetter, { readonly kind: 'event' }>;
@@ -39,7 +40,7 @@ export function isRowOfOtherEvent(deadLetter: DeadLetter, row: InboxRow, now: Ep
   return isAnotherEvent(
     ownTraits(deadLetter),
     traitsOf(row),
-    mayLackClaim(deadLetter) ? comparePayload(deadLetter, row, now) : 'unknown',
+    mayLackClaim(deadLetter) ? compareWithRow(deadLetter, row, now) : 'unknown',
   );
 }
 
@@ -47,11 +48,8 @@ export function isRowOfOtherEvent(deadLetter: DeadLetter, row: InboxRow, now: Ep
 export function findRecord(history: OperatorHistory, deadLetter: ParkedEvent): Promise<HistoryRecord | undefined> {
   const { identity, envelope } = deadLetter;
   if (!mayLackClaim(deadLetter)) return history.read(identity);
-  return readOwnRecord(history.read, identity, envelope.wait?.parked?.fingerprint, ({ types, bodyHash, itemIndex }) => {
-    const own = bodyHashOf(deadLetter);
-    if (own === undefined || bodyHash === undefined) return 'unknown';
-    return own.startsWith(bodyHash) && itemIndex === envelope.itemIndex && types[0] === envelope.types[0]
-      ? 'same'
-      : 'other';
+  return readOwnRecord(history.read, identity, envelope.wait?.parked?.fingerprint, (record) => {
+    const bytes = compareWithRecord({ ...envelope, bodyHash: bodyHashOf(deadLetter) }, record);
+    return bytes === 'same' && record.types[0] !== envelope.types[0] ? 'other' : bytes;
   });
 }

@@ -2,6 +2,7 @@
  * Keeps an event from getting an inbox row under an ID that its retries will not have: the hash of a body in which the preset
  * found no ID, or an ID that the preset no longer gives. An event that already has a row under such an ID continues there.
  */
+
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { Source } from '../authoring/source.ts';
 import type { InboundEvent } from '../core/event.ts';
@@ -10,6 +11,8 @@ import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import { isRepairSource } from '../core/repair.ts';
+import { isAccepted } from '../core/risks.ts';
+import { checkLostUrl } from '../upgrade/envelope.ts';
 import { mayHaveFormerId } from '../upgrade/event-ids.ts';
 import { checkEarlierIds } from './earlier-rows.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
@@ -22,7 +25,8 @@ interface CheckIdDeps {
 }
 
 export type IdVerdict =
-  | { readonly kind: 'proceed' }
+  /** With `doubt`, the event must be claimed and parked as `ambiguous-id`. */
+  | { readonly kind: 'proceed'; readonly doubt?: FailureSummary | undefined }
   /** These events, which have their current IDs, replace the message. */
   | { readonly kind: 'move'; readonly events: readonly InboundEvent[] }
   | { readonly kind: 'park'; readonly error: FailureSummary };
@@ -35,6 +39,17 @@ const MISSING_ID: FailureSummary = {
 
 /** @throws OncehookError if the body or the row cannot be read. */
 export async function checkId(
+  deps: CheckIdDeps,
+  source: Source,
+  envelope: Envelope,
+  event: InboundEvent,
+): Promise<IdVerdict> {
+  const verdict = await checkRetriesId(deps, source, envelope, event);
+  if (verdict.kind !== 'proceed' || isAccepted('ambiguous-id', envelope.wait?.accepted)) return verdict;
+  return { kind: 'proceed', doubt: await checkLostUrl(source, envelope, deps.readRow) };
+}
+
+async function checkRetriesId(
   deps: CheckIdDeps,
   source: Source,
   envelope: Envelope,

@@ -1,5 +1,5 @@
 /**
- * Recognizes events that an earlier release stored under a different ID.
+ * Recognizes an event that is stored under one of its earlier IDs.
  *
  * | Row under the earlier ID       | Same event                    | Cannot tell | Another event |
  * | ------------------------------ | ----------------------------- | ----------- | ------------- |
@@ -8,9 +8,6 @@
  *
  * An equal body hash means the same event. If the hashes differ, the preset's `onOtherBody` decides. Continuing under
  * the earlier ID keeps the same step keys and outbox IDs.
- *
- * Releases from 0daabcc to 0.23.1 also wrote a *marker* under each earlier ID that had no row, so that the release before
- * them would see a duplicate during a deployment. A marker is not an event's row, and its `markerOf` names that row.
  */
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
@@ -55,7 +52,7 @@ export async function checkEarlierIds(
   for (const earlier of event.earlierIds ?? []) {
     const row = await read(inboxKey(event.source, earlier.eventId));
     if (row === undefined) continue;
-    const kind = compare(event, earlier, row);
+    const kind = judgeEarlierRow(event, earlier, row);
     if (kind !== 'distinct') matches.push({ kind, row });
   }
   const match =
@@ -66,7 +63,7 @@ export async function checkEarlierIds(
   if (match === undefined) return { kind: 'process' };
 
   const own = await read(event.key);
-  if (own === undefined || own.markerOf !== undefined) return { ...match, hasOwnRow: false };
+  if (own === undefined) return { ...match, hasOwnRow: false };
   // The current row takes precedence if an operator cleared it, or if it finished other than as a duplicate of the
   // earlier row.
   const isSettled = isFinished(own) && own.appliedAs !== match.row.key;
@@ -74,12 +71,12 @@ export async function checkEarlierIds(
   return { ...match, hasOwnRow: !isFinished(own) };
 }
 
-function compare(
+function judgeEarlierRow(
   event: InboundEvent,
   { idRule, onOtherBody, shared, retryCounter }: EarlierId,
   row: InboxRow,
 ): 'duplicate' | 'continue' | 'ambiguous' | 'distinct' {
-  if (row.markerOf !== undefined || (row.idRule ?? 0) > idRule) return 'distinct';
+  if ((row.idRule ?? 0) > idRule) return 'distinct';
   if (onOtherBody !== 'duplicate' && !hasSameBody(event, row, retryCounter)) return onOtherBody;
   if (shared === undefined) return isFinished(row) ? 'duplicate' : 'continue';
   // The hash covers the whole batch, so it cannot show which of the entries with this ID the row belongs to.
@@ -110,9 +107,39 @@ export const underEarlierId = (event: InboundEvent, { key, eventId, idRule }: In
   fingerprint: undefined,
 });
 
+/** The key that the event had before its preset changed the ID, but not the version of the ID rule. */
+export function formerKeyOf({
+  source,
+  idRule,
+  earlierIds,
+}: Pick<InboundEvent, 'source' | 'idRule' | 'earlierIds'>): string | undefined {
+  const former = earlierIds?.find((earlier) => earlier.idRule === idRule && earlier.onOtherBody === 'duplicate');
+  return former && inboxKey(source, former.eventId);
+}
+
+/** Returns a function that marks the earlier IDs which an event shares with other events of its batch. */
+export function createCollisionMarker(events: readonly InboundEvent[]): (event: InboundEvent) => InboundEvent {
+  const holders = new Map<string, Set<string>>();
+  for (const event of events) {
+    for (const { eventId } of [event, ...(event.earlierIds ?? [])]) {
+      holders.set(eventId, (holders.get(eventId) ?? new Set<string>()).add(event.eventId));
+    }
+  }
+  const mark = ({ shared = 'collision', ...earlier }: EarlierId): EarlierId =>
+    holders.get(earlier.eventId)?.size === 1 ? earlier : { ...earlier, shared };
+  return (event) => (event.earlierIds === undefined ? event : { ...event, earlierIds: event.earlierIds.map(mark) });
+}
+
 /**
- * A marker row reserves one event's ID from an earlier release, which can equal another event's current ID. So a marker
- * blocks only events that an earlier release identified, which have no `idRule`.
+ * Yields the records that an entry of a batch has under its earlier IDs, because an earlier release parked it. Other
+ * entries may share such an ID, so a record counts only if it has the entry's delivery and position.
  */
-export const isMarkerOfAnother = (row: InboxRow, event: InboundEvent): boolean =>
-  row.markerOf !== undefined && event.idRule !== undefined;
+export async function* recordsUnderEarlierIds<Stored extends Pick<InboundEvent, 'receivedAt' | 'itemIndex'>>(
+  read: (key: string) => Promise<Stored | undefined>,
+  { source, receivedAt, itemIndex, earlierIds = [] }: InboundEvent,
+): AsyncIterable<Stored> {
+  for (const { eventId } of earlierIds) {
+    const record = await read(inboxKey(source, eventId));
+    if (record?.receivedAt === receivedAt && record.itemIndex === itemIndex) yield record;
+  }
+}

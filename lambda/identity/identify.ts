@@ -14,7 +14,7 @@ import { MAX_COPIED_FIELDS, MAX_EVENTS } from '../providers/engine/batch.ts';
 import { repeatedHeader } from '../providers/engine/event-id.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt, valueAt } from '../providers/engine/read-location.ts';
-import { createCollisionMarker } from '../upgrade/event-ids.ts';
+import { createCollisionMarker } from './earlier-rows.ts';
 import { batchId, idsOf } from './event-id.ts';
 import { eventTimeAt } from './event-time.ts';
 import type { IdContext } from './id-context.ts';

@@ -14,7 +14,7 @@ import { ID_RULE } from './id-rule.ts';
  *
  * @returns the event to queue, if any.
  */
-export function repeatedEntry(source: Source, event: InboundEvent, outcome: EventOutcome): InboundEvent | undefined {
+export function doubtfulEntry(source: Source, event: InboundEvent, outcome: EventOutcome): InboundEvent | undefined {
   const { eventId, itemIndex, bodyHash, earlierIds = [] } = event;
   if (source.provider.parkEqualEntries !== true || typeof itemIndex !== 'number') return undefined;
   const isInDoubt =

@@ -19,16 +19,16 @@
 import type { Holder, IdTaken, InboundEvent } from '../core/event.ts';
 import { WHOLE_BODY } from '../core/event.ts';
 import { type FailureSummary, summarise } from '../core/failure.ts';
-import { entryHashOf } from '../core/inbox/inbox-key.ts';
 import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished, storedType } from '../core/inbox/inbox-row.ts';
 import type { EpochMs } from '../core/time.ts';
+import { hasSameBytes, type PayloadVerdict } from './same-payload.ts';
 
 /** `another` is proven, and `doubt` may still be a changed retry. */
 type HolderVerdict = 'same' | 'doubt' | 'another';
 
 /** Returns `undefined` if the event may use the row. */
 export function checkHolder(event: InboundEvent, row: InboxRow, now: EpochMs): IdTaken | undefined {
-  const verdict = row.markerOf !== undefined || isExpired(row, now) ? 'same' : compare(event, row);
+  const verdict = isExpired(row, now) ? 'same' : judgeHolder(event, row);
   return verdict === 'same' ? undefined : { isProven: verdict === 'another', holder: holderOf(row) };
 }
 
@@ -39,7 +39,7 @@ function holderOf(row: InboxRow): Holder {
 }
 
 /** The first rule that matches decides. */
-function compare(event: InboundEvent, row: InboxRow): HolderVerdict {
+function judgeHolder(event: InboundEvent, row: InboxRow): HolderVerdict {
   const { fingerprint: own } = event;
   const { fingerprint: held, isShared = false } = row;
   if (own === undefined || own.digest === held?.digest) return 'same';
@@ -55,9 +55,6 @@ function compare(event: InboundEvent, row: InboxRow): HolderVerdict {
   const differs = held === undefined ? own.field === WHOLE_BODY && !hasSameBytes(event, row) : isSameField;
   return differs && (isShared || !awaitsProvider(row)) ? 'doubt' : 'same';
 }
-
-const hasSameBytes = (event: InboundEvent, { entryHash, bodyHash }: InboxRow): boolean =>
-  entryHash === undefined ? bodyHash === event.bodyHash : entryHash === entryHashOf(event);
 
 /**
  * Whether only a delivery may be left to finish the row. A changed retry must then take it over, to keep its steps and its
@@ -84,7 +81,7 @@ export const traitsOf = ({ type, fingerprint }: InboxRow): EventTraits => ({
  *
  * @param payload The result of comparing their types and bytes.
  */
-export function isAnotherEvent(own: EventTraits, held: EventTraits, payload?: 'same' | 'other' | 'unknown'): boolean {
+export function isAnotherEvent(own: EventTraits, held: EventTraits, payload?: PayloadVerdict): boolean {
   if (payload === 'same') return false;
   if (own.fingerprint !== undefined && held.fingerprint !== undefined) return own.fingerprint !== held.fingerprint;
   const isOfType = own.types.map(storedType).includes(storedType(held.types[0] ?? ''));

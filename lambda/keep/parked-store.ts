@@ -25,17 +25,9 @@ import { chunksOf } from '../core/chunks.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import { isStored, type StoredBody, unpackBody } from '../core/queue/envelope.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
-import { correctedToken } from '../core/repair.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
-import {
-  bodyHashOf,
-  type DeadLetter,
-  type DlqName,
-  lacksBody,
-  NO_MESSAGE,
-  readDeadLetter,
-  unreadable,
-} from './dead-letter.ts';
+import { parkedItemOf } from '../identity/parked-payload.ts';
+import { type DeadLetter, type DlqName, lacksBody, NO_MESSAGE, readDeadLetter, unreadable } from './dead-letter.ts';
 
 /** One parked event or message with one payload. */
 export interface ParkedItem {
@@ -152,17 +144,7 @@ const lastPartOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 function keyOf(deadLetter: DeadLetter): string {
   const { queue, identity, message } = deadLetter;
   const position = message.sequenceNumber ?? message.sentAt ?? 0;
-  return `${queue}/${sha256Hex(identity)}/${sha256Hex(JSON.stringify(payloadOf(deadLetter)))}/${position}-${message.messageId}`;
-}
-
-/** What two dead letters with one identity must share to be one item. */
-function payloadOf(deadLetter: DeadLetter): unknown {
-  if (deadLetter.kind !== 'event') return [deadLetter.types, bodyHashOf(deadLetter)];
-  const { envelope, types } = deadLetter;
-  const name = envelope.wait?.parked?.payloadName;
-  const content = name ?? [bodyHashOf(deadLetter) ?? envelope.body, envelope.itemIndex];
-  // Two messages of one repair can correct different applications of its event.
-  return [content, types, correctedToken(envelope)];
+  return `${queue}/${sha256Hex(identity)}/${sha256Hex(parkedItemOf(deadLetter))}/${position}-${message.messageId}`;
 }
 
 /** An object of a later release is listed as unreadable, so that no command acts on what it has not understood. */

@@ -2,30 +2,12 @@
 
 import { isDiscarded } from '../core/inbox/claim-verdict.ts';
 import type { ListedRow } from '../core/inbox/inbox-record.ts';
-import { type InboxRow, isExpired, isFinished, storedType } from '../core/inbox/inbox-row.ts';
+import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';
 import { isDiscardedCopy } from '../core/inbox/message-verdict.ts';
 import type { EpochMs } from '../core/time.ts';
-import { ANY_PAYLOAD } from '../identity/payload-name.ts';
-import { bodyHashOf, type DeadLetter, rowKeysOf } from './dead-letter.ts';
+import { compareWithRow } from '../identity/parked-payload.ts';
+import { type DeadLetter, rowKeysOf } from './dead-letter.ts';
 import type { ParkedStore } from './parked-store.ts';
-
-/**
- * Compares a dead letter's payload with the one that last claimed a row. A marker, the row of an earlier ID or of an ended
- * dedup window, and the row of a whole batch say nothing about it.
- */
-export function comparePayload(deadLetter: DeadLetter, row: InboxRow, now: EpochMs): 'same' | 'other' | 'unknown' {
-  if (row.key !== rowKeysOf(deadLetter)[0] || row.markerOf !== undefined || isExpired(row, now)) return 'unknown';
-  const compare = (own: string | undefined, claimed: string | undefined) =>
-    own === undefined || claimed === undefined ? 'unknown' : own === claimed ? 'same' : 'other';
-  if (deadLetter.kind !== 'event') return compare(bodyHashOf(deadLetter), row.bodyHash);
-  const { itemIndex, wait, types } = deadLetter.envelope;
-  const name = wait?.parked?.payloadName;
-  if (itemIndex === 'all') return 'unknown';
-  if (!types.map(storedType).includes(row.type)) return 'other';
-  if (name === ANY_PAYLOAD || deadLetter.hasUniqueId === true) return 'same';
-  // The entries of a batch share its body, and two of them can have one ID.
-  return itemIndex === undefined ? compare(bodyHashOf(deadLetter), row.bodyHash) : compare(name, row.entryHash);
-}
 
 /** Returns the dead letters whose own row has their payload, and is finished or has a discard that covers them. */
 export async function findSettled(
@@ -38,7 +20,7 @@ export async function findSettled(
 
   async function isSettled(deadLetter: DeadLetter): Promise<boolean> {
     const listed = rows.get(rowKeysOf(deadLetter)[0] ?? '');
-    if (listed?.kind !== 'row' || comparePayload(deadLetter, listed.record.row, now) !== 'same') return false;
+    if (listed?.kind !== 'row' || compareWithRow(deadLetter, listed.record.row, now) !== 'same') return false;
     const { row } = listed.record;
     if (isFinished(row)) return true;
     if (!isCovered(deadLetter, row)) return false;

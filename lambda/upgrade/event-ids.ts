@@ -126,19 +126,6 @@ function earlierId(context: IdContext, entry: Entry, current: Current, version: 
   };
 }
 
-/** Returns a function that marks the earlier IDs which an event shares with other events of its batch. */
-export function createCollisionMarker(events: readonly InboundEvent[]): (event: InboundEvent) => InboundEvent {
-  const holders = new Map<string, Set<string>>();
-  for (const event of events) {
-    for (const { eventId } of [event, ...(event.earlierIds ?? [])]) {
-      holders.set(eventId, (holders.get(eventId) ?? new Set<string>()).add(event.eventId));
-    }
-  }
-  const mark = ({ shared = 'collision', ...earlier }: EarlierId): EarlierId =>
-    holders.get(earlier.eventId)?.size === 1 ? earlier : { ...earlier, shared };
-  return (event) => (event.earlierIds === undefined ? event : { ...event, earlierIds: event.earlierIds.map(mark) });
-}
-
 /** Whether an earlier release gave the event a type that has a rule. Those releases had no wildcards. */
 export function hadRule(
   { provider, rules, legacyIds }: Source,

@@ -55,3 +55,15 @@ function kindsInMessage(message: string, topic: string): FailureKinds {
     quotedKind: quotedAt === -1 ? undefined : kindIn(message.slice(quotedAt)),
   };
 }
+
+/**
+ * Whether an item is a *marker*. Releases from 0daabcc to 0.23.1 wrote one under each earlier ID of an event that had no row
+ * there, so that the release before them would see a duplicate during a deployment. It is no event's row, so reads omit it.
+ *
+ * A marker can have the current ID of another event. So it makes a duplicate only of an event that an earlier release has
+ * identified, and the claim of any other replaces it.
+ */
+export const isMarker = (item: object | undefined): boolean => item !== undefined && 'markerOf' in item;
+
+/** The condition of that claim. It fails if another worker has replaced the marker first. */
+export const STILL_MARKER = 'attribute_exists(markerOf)';

@@ -22,7 +22,7 @@ import { forDeadLetter } from '../../../lambda/core/queue/wait-state.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { type HistoryRecord, withExpiry } from '../../../lambda/extensions/history/records/history-record.ts';
-import { ANY_PAYLOAD } from '../../../lambda/identity/payload-name.ts';
+import { ANY_PAYLOAD } from '../../../lambda/identity/same-payload.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import { unavailable } from '../../base/expected-error.ts';
 import type { ActionResult } from '../../base/views.ts';

@@ -5,6 +5,7 @@ import { type ListedRow, MAX_KEYS_AT_ONCE } from '../../core/inbox/inbox-record.
 import type { Clock } from '../../core/ports.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { systemChance, systemClock } from '../system.ts';
+import { isRow } from './inbox-item.ts';
 import { decodeListed } from './inbox-record.ts';
 import type { WireItem } from './wire-item.ts';
 
@@ -35,7 +36,7 @@ export const createReadItems =
       const response = await client.send(
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys, ConsistentRead: true } } }),
       );
-      for (const item of response.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', item);
+      for (const item of response.Responses?.[table]?.filter(isRow) ?? []) rows.set(item['id']?.S ?? '', item);
       // This is paging, not a retry, and needs no deadline, because DynamoDB throws if it can read none of the keys.
       const unprocessed = response.UnprocessedKeys?.[table]?.Keys ?? [];
       left.unshift(...unprocessed);

@@ -35,8 +35,8 @@ export function createAdopt({ table, readRow, load, listParked, deadLetters, clo
     if (record === undefined || !isDeadLettered(record, now)) return;
     // An event whose record was set aside is listed, and can claim a row, under its first ID.
     const found = await readRow(record.isAside === true ? withoutDigest(key) : (record.rowKey ?? key));
-    // A marker, or the row of another event with this ID, says nothing about this event.
-    const row = found && found.markerOf === undefined && !isRowOfAnother(record, found) ? found : undefined;
+    // The row of another event with this ID says nothing about this event.
+    const row = found && !isRowOfAnother(record, found) ? found : undefined;
     // A crash can leave the record unfinished, and so without an expiry time.
     if (row !== undefined && isFinished(row)) await table.save(withExpiry({ ...record, state: 'finished' }, now));
     else if (row?.discard?.isCurrent === true && (record.changedAt ?? 0) <= row.discard.at) {

@@ -8,7 +8,7 @@ import { summarise } from '../../core/outcome.ts';
 import type { Clock } from '../../core/ports.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
 import { days } from '../../core/time.ts';
-import { recordsUnderEarlierIds } from '../../upgrade/history.ts';
+import { recordsUnderEarlierIds } from '../../identity/earlier-rows.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
 import { isDiscardedDelivery, TOMBSTONE_DAYS } from './records/history-record.ts';
 import { readOwnRecord } from './records/shared-record.ts';

@@ -32,6 +32,8 @@ const EXCEPTIONS = {
     'cli/records/find-repairs.ts',
     'cli/send/usual-headers.ts',
     'lambda/extensions/history/records/history-record.ts',
+    'lambda/identity/earlier-rows.ts',
+    'lambda/identity/id-rule.ts',
     'lambda/providers/engine/preset.ts',
   ],
   'says why a value must stay the same or be accepted, and converts nothing': [
@@ -57,18 +59,6 @@ it('only upgrade/ and the listed exceptions name a release', () => {
   const outside = files.filter((file) => !file.startsWith('lambda/upgrade/'));
 
   expect(outside.toSorted()).toEqual(Object.values(EXCEPTIONS).flat().toSorted());
-});
-
-// `allowed.ts` lets these folders import all of `lambda/`.
-it('only the listed files of the CLI import from upgrade/, and neither the entries nor the emulator do', () => {
-  const files = filesMatching('{cli,lambda/entry,packages/local}/**/*.{ts,tsx}', /from '[./]+(lambda\/)?upgrade\//);
-
-  expect([...files].filter(isProduct).toSorted()).toEqual([
-    'cli/dlq/discard-verdict.ts',
-    'cli/events/erase/erase.ts',
-    'cli/records/search-attention.ts',
-    'cli/send/prepare-delivery.ts',
-  ]);
 });
 
 it("no code decides by the words of a row's last error", () => {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { epochMs } from '../../../lambda/core/time.ts';
-import { isPartlyErased, recordsUnderEarlierIds } from '../../../lambda/upgrade/history.ts';
+import { recordsUnderEarlierIds } from '../../../lambda/identity/earlier-rows.ts';
+import { isPartlyErased } from '../../../lambda/upgrade/history.ts';
 import { anEvent } from '../../support/events.ts';
 
 it.each([

@@ -9,6 +9,7 @@
 import { DEFAULT_TYPE, type Holder } from '../../../core/event.ts';
 import { secondIdOf } from '../../../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../../../core/inbox/inbox-row.ts';
+import type { PayloadVerdict } from '../../../identity/same-payload.ts';
 import { type EventTraits, isAnotherEvent, traitsOf } from '../../../identity/shared-id.ts';
 import type { HistoryChange } from './history-change.ts';
 import { type HistoryRecord, withExpiry } from './history-record.ts';
@@ -30,7 +31,7 @@ export async function readOwnRecord(
   read: (key: string) => Promise<HistoryRecord | undefined>,
   key: string,
   fingerprint: string | undefined,
-  compare?: (record: HistoryRecord) => 'same' | 'other' | 'unknown',
+  compare?: (record: HistoryRecord) => PayloadVerdict,
 ): Promise<HistoryRecord | undefined> {
   const first = await read(key);
   const isElsewhere = fingerprint !== undefined && first?.fingerprint !== fingerprint;

@@ -136,5 +136,5 @@ it("an inbox row that only marks an event's earlier ID is not listed, and inbox 
   await h.stage.put('inbox', { ...row, id: 'shop#old', eventId: 'old', markerOf: 'shop#e1' });
 
   expect((await listEvents(h.services, {})).events).toMatchObject([{ eventId: 'e1' }]);
-  expect((await h.run('inbox clear shop old --reason test --yes')).notes).toContain('earlier ID of shop#e1');
+  expect((await h.run('inbox clear shop old --reason test --yes')).notes).toContain('Event not found');
 });
