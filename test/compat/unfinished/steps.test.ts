@@ -57,7 +57,7 @@ describe.each(shapes)('steps in the shape %s', (shape) => {
 
     it.runIf(hasMarks).each([
       ['failed-call', 'step outer ran earlier'],
-      ['work-in-step', 'step skipped was skipped, because alreadyDone returned null'],
+      ['work-in-step', 'step skipped returned a failure'],
     ] as const)('park the message if only %s is ignored', async (ignored, cause) => {
       const row = { status: 'parked', lastError: { message: expect.stringContaining(cause) } };
 

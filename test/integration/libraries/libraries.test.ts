@@ -127,10 +127,11 @@ it("the guide's hooks compile, trace every run, and report a failure but not a w
   expect(sent.match(/"name":"refunded"/g)?.length).toBeGreaterThan(1);
 });
 
-it('the results of Resend and Supabase park the event for a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
+it('the results of Resend and Supabase park the event for a 401, a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
   const quiet = { success: [], refusal: [] };
   const expected = {
     ...quiet,
+    401: 'parked',
     429: 'parked',
     500: 'parked',
     503: 'parked',

@@ -49,16 +49,6 @@ describe.each<[string, Code, RegExp]>([
   ['builds the key user#null', async (work) => work.write(add(`user#${null}`, 1)), /contains "null"/],
   ['builds the name paid:undefined', async (work) => work.alsoOnce(`paid:${undefined}`), /"undefined"/],
   [
-    'has a step that returns a 504',
-    async (work) => void (await work.step(LONGEST_NAME, async () => GATEWAY_TIMEOUT)),
-    /5xx.*#recover-from-a-recorded-error/,
-  ],
-  [
-    "has a step that returns AWS's partial failure",
-    async (work) => void (await work.step(LONGEST_NAME, async () => ({ $metadata: {}, FailedRecordCount: 1 }))),
-    /FailedRecordCount.*#recover-from-a-recorded-error/,
-  ],
-  [
     'has an alreadyDone that returns a 504',
     async (work) => void (await work.step<unknown>(LONGEST_NAME, none, { alreadyDone: async () => GATEWAY_TIMEOUT })),
     /returned a failure.*Throw if the lookup fails/,
@@ -247,6 +237,18 @@ describe('a step that writes, and then a retry', () => {
 });
 
 describe('a step whose result reports a failure', () => {
+  it.each([GATEWAY_TIMEOUT, { $metadata: {}, FailedRecordCount: 1 }])(
+    'keeps the whole advice for %j',
+    async (result) => {
+      const receiver = await deliver(crediting((work) => work.step(LONGEST_NAME, async () => result)));
+
+      expect([receiver.items('accounts'), receiver.parked]).toMatchObject([[], [{ reason: 'unconfirmed' }]]);
+      expect(receiver.outcomes.at(-1)?.error?.message).toMatch(
+        /--process-unconfirmed.*#recover-from-a-recorded-error$/,
+      );
+    },
+  );
+
   it('is not repeated by a redrive, and no later step starts', async () => {
     const calls: string[] = [];
     const receiver = await deliver(async (_event, work) => {
@@ -271,20 +273,21 @@ describe('a step whose result reports a failure', () => {
     expect([receiver.outcomes.at(-1)?.outcome, receiver.items('accounts')]).toEqual(['parked', []]);
   });
 
-  it('does not stop a retry that calls again under another name', async () => {
+  it('does not stop a retry that calls again under another name, if failed-call is ignored', async () => {
     const receiver = await deliver(
       crediting(async (work) => {
         const result = await work.step(`pay-${work.attempt}`, async () => (work.attempt > 1 ? {} : GATEWAY_TIMEOUT));
         if ('error' in result) throw new Error('504');
       }),
+      { ignoreWarnings: ['failed-call'] },
     );
 
     expect(receiver.items('accounts')).toEqual(CREDITED);
   });
 
   it.each([
-    [[], /5xx/],
-    [['work-in-step'], /5xx/],
+    [[], /status 504/],
+    [['work-in-step'], /status 504/],
     [['failed-call'], /work-in-step/],
   ] as const)('and that also writes is parked with %j ignored', async (ignoreWarnings, cause) => {
     const handler: Handler = async (_event, work) => {

@@ -1,0 +1,85 @@
+/**
+ * A step that returns a failure (`failed-call.ts`) parks its event as `unconfirmed`, whatever the handler does next.
+ *
+ * The result is recorded, so no retry could get past it. Nor may Oncehook make the call again, because the step may have
+ * paid before it returned a mail's 429. Only an operator can tell, so only a redrive that accepts the call repeats it.
+ *
+ * That redrive first deletes the record. Otherwise the old failure would hide a repeat that acts and loses its response.
+ * After a crash before the deletion, the event is parked again. After a later one, the call is open like any other.
+ *
+ * A retry that reuses a step skips its inner steps, so a step also counts as failed if one of those has.
+ */
+import { shorten } from '../../core/encoding/cut-text.ts';
+import { withStackOf } from '../../core/failure.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
+import { finishedSteps, type StepRecord } from '../../core/inbox/step-record.ts';
+import { failureIn, isPartialFailure } from './failed-call.ts';
+import type { StepRecorder } from './step-recorder.ts';
+import type { StepStops } from './stops.ts';
+
+/** Why a run is parked, and the steps that an operator may repeat. */
+export interface FailedSteps {
+  readonly error: Error;
+  readonly failedSteps: readonly string[];
+}
+
+/** The failures of one handler run. Nothing counts as one if the program ignores `failed-call`. */
+export interface FailureTracker {
+  /** Stops the run, because a step has returned a failure, now or in an earlier run. */
+  note(stops: StepStops, step: string, failure: string | undefined): void;
+  /** Deletes the failed records that an operator has accepted. Await its promise, if it has one, before reading a record. */
+  forgetAccepted(stops: StepStops): Promise<unknown> | undefined;
+  /** Call after the last step has ended. */
+  describe(): FailedSteps | undefined;
+}
+
+/** A record without the mark `failure` can still show one. */
+export const failureOfRecord = ({ failure, value, warning }: StepRecord): string | undefined =>
+  failure ?? failureIn(value) ?? (warning === 'failed-call' ? 'a failure' : undefined);
+
+export function trackFailures(claim: Claim, recorder: StepRecorder): FailureTracker {
+  const noted = new Map<string, string>();
+  let firstCall: Error | undefined;
+  let forgetting: Promise<unknown> | undefined;
+  const failedRecords = () =>
+    finishedSteps(Object.fromEntries(recorder.records)).filter(([, record]) => failureOfRecord(record) !== undefined);
+  const found = failedRecords().filter(([step]) => claim.confirmedSteps?.includes(step));
+  // The step around an unmarked inner one may have a successful record. The call would then be skipped, and not repeated.
+  const accepted = found.some(([, { failure, isInner }]) => failure !== undefined || !isInner) ? found : [];
+  return {
+    note(stops, step, failure) {
+      if (failure === undefined || stops.ignores('failed-call')) return;
+      noted.set(step, failure);
+      // A twin has the same idempotency key, and must not repeat the call either.
+      claim.refusedSteps?.add(step);
+      firstCall ??= stops.errorFor(failure);
+      stops.note('failed-call', `returned ${failure}`);
+    },
+    forgetAccepted(stops) {
+      if (accepted.length === 0 || stops.ignores('failed-call')) return undefined;
+      forgetting ??= Promise.all(accepted.map(([step]) => recorder.forget(step)));
+      return forgetting;
+    },
+    describe() {
+      const isOuter = (step: string): boolean => recorder.records.get(step)?.isInner !== true;
+      const [first, failure] = [...noted].find(([step]) => isOuter(step)) ?? [...noted][0] ?? [];
+      if (first === undefined || failure === undefined) return undefined;
+      const failedSteps = [...new Set([...noted.keys(), ...failedRecords().map(([step]) => step)])];
+      const error = Object.assign(new Error(explain(first, failedSteps.length - 1, failure)), { name: 'FailedCall' });
+      return { error: withStackOf(firstCall, error), failedSteps };
+    },
+  };
+}
+
+/** What the rest of the message leaves. */
+const MAX_SUBJECT_CHARACTERS = 35;
+
+/** It does not advise throwing, because a retry would repeat the part of the step that has acted. */
+function explain(step: string, others: number, failure: string): string {
+  const more = others === 0 ? '' : ` and ${others} more`;
+  const subject = `${shorten(`step ${step}`, MAX_SUBJECT_CHARACTERS - more.length)}${more}`;
+  const ifIntended = isPartialFailure(failure)
+    ? 'If harmless, return fewer fields'
+    : 'For a refusal, return a plain value';
+  return `${subject} returned ${failure}. ${ifIntended}. If nothing acted, fix the cause, and repeat the step with dlq redrive --process-unconfirmed. Otherwise see node_modules/oncehook/docs/guides/api-calls.md#recover-from-a-recorded-error`;
+}
