@@ -24,6 +24,7 @@ import { openTarget, tenantOption, wholeNumber, withTargetOptions } from '../too
 import { readOnly } from '../toolkit/read-only.ts';
 import { type ClearOptions, clear } from './clear-command.ts';
 import { agreeToScan, findRecord, type ScanOptions } from './find-record.ts';
+import { repeatMessagesOption } from './forgotten-messages.ts';
 
 const MAX_LIMIT = 1_000_000;
 
@@ -69,6 +70,7 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .addOption(tenantOption(TENANT))
     .requiredOption('--reason <text>', 'reason to store in the inbox record')
     .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
+    .addOption(repeatMessagesOption())
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', CLEAR_HELP)
     .action(async (first: string, second: string | undefined, options: ClearOptions) =>

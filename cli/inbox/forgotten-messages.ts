@@ -1,0 +1,54 @@
+/**
+ * An event's row can outlast the consumer's rows for its messages: it never expires if the event has no time, and each replay
+ * renews it. Applying the event again then emits messages that nothing recognizes as duplicates.
+ */
+import { Option } from 'commander';
+import { AGE_MARGIN, mayBeForgotten, shareRead } from '../../lambda/core/inbox/dedup-window.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
+import { once } from '../../lambda/core/once.ts';
+import { days, plus } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { unavailable } from '../base/expected-error.ts';
+import type { EventServices } from '../records/event-services.ts';
+import { messageIdsOf, readConsumerRows } from '../records/messages.ts';
+import { deployedWindow } from '../toolkit/deployed-window.ts';
+
+type Services = Pick<EventServices, 'deployment' | 'inbox' | 'clock'>;
+
+export interface RepeatOptions {
+  readonly repeatMessages?: true | undefined;
+}
+
+export const repeatMessagesOption = (): Option =>
+  new Option(
+    '--repeat-messages',
+    'include events whose messages are older than the dedup window (may send them twice)',
+  );
+
+export const FORGOTTEN =
+  'its messages are older than the dedup window, so a consumer would apply them again. If that is harmless, add --repeat-messages';
+
+/** Returns a test for whether applying an event again could repeat a message that the operator has not accepted. */
+export function createRepeatsMessages(
+  services: Services,
+  { repeatMessages }: RepeatOptions,
+): (event: InboxRecord) => Promise<boolean> {
+  const { deployment, inbox, clock } = services;
+  const readWindow = once(() => deployment.inspection().then(deployedWindow).catch(unavailable));
+  const readWindows = shareRead(inbox.readWindows);
+  return async (event) => {
+    const ids = messageIdsOf({ record: undefined, inbox: event });
+    if (repeatMessages === true || ids.length === 0) return false;
+    // An unknown window may be the shortest one.
+    if (!(await mayBeForgotten(event.row, clock.now(), (await readWindow()) ?? days(1), readWindows))) return false;
+    const rows = [...(await readConsumerRows(services, ids)).values()];
+    return rows.filter(({ row }) => !isExpired(row, plus(clock.now(), AGE_MARGIN))).length < ids.length;
+  };
+}
+
+/** @throws UserError if applying the event again could repeat a message. */
+export async function requireRemembered(services: Services, event: InboxRecord, options: RepeatOptions): Promise<void> {
+  if (await createRepeatsMessages(services, options)(event))
+    throw new UserError(`This event was applied, and ${FORGOTTEN}. Nothing was changed.`);
+}
