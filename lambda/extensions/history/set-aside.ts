@@ -38,19 +38,30 @@ export async function exchange(
   if (previous.state === 'ignored' || isParkedUnclaimed(previous) || previous.erased !== undefined)
     await setAside(deps, previous);
   const now = deps.clock.now();
-  const own = next.fingerprint && (await deps.table.read(secondIdOf(next.key, { digest: next.fingerprint })));
-  const aside = own && own.isAside === true && isCurrent(own, now) ? own : undefined;
-  if (aside !== undefined && aside.erased === undefined) {
-    // The cleanup deletes the body once no record refers to it.
-    if (aside.bodyId !== undefined) await deps.historyBodies.postponeCheck(aside.bodyId, now);
-    await save(deps, asMoved(aside, now), 'erase');
-  }
-  // A changed retry can take over the row of an event that was claimed, and then has that event's data.
+  const aside = await retireAside(deps, next);
+  // A changed retry can take over a cleared row, and then has that event's data.
   const mayBeRetry = previous.state === 'accepted' && previous.types[0] === next.types[0];
   // The other event's park or discard says nothing about this one, which would otherwise be set aside in turn.
   const unparked =
     isParkedUnclaimed(next) && ({ state: 'accepted', parkReason: undefined, discarded: undefined } as const);
   return withExpiry({ ...next, ...unparked, erased: aside?.erased ?? (mayBeRetry ? previous.erased : undefined) }, now);
+}
+
+/** Retires the record that was set aside for an event which now holds its first ID, and returns it. A tombstone stays. */
+export async function retireAside(
+  deps: SetAsideDeps,
+  { key, fingerprint }: Pick<HistoryRecord, 'key' | 'fingerprint'>,
+): Promise<HistoryRecord | undefined> {
+  const now = deps.clock.now();
+  const aside = fingerprint === undefined ? undefined : await deps.table.read(secondIdOf(key, { digest: fingerprint }));
+  if (aside?.isAside !== true || !isCurrent(aside, now)) return undefined;
+  if (aside.erased === undefined) {
+    // The cleanup deletes the body once no record refers to it.
+    if (aside.bodyId !== undefined) await deps.historyBodies.postponeCheck(aside.bodyId, now);
+    await save(deps, asMoved(aside, now), 'erase');
+  } else if (aside.state === 'parked')
+    await save(deps, withExpiry({ ...aside, state: 'finished', parkReason: undefined }, now));
+  return aside;
 }
 
 /** Whether it was parked without a claim, and perhaps discarded since. Its dead letter keeps the first ID. */

@@ -1,10 +1,12 @@
 /** Two events with one ID stay apart although one of them has no handler, and so never claims the ID. */
+
 import { describe, expect, it } from 'vitest';
 import { HISTORY } from '../../../lambda/contract.ts';
 import { toIso } from '../../../lambda/core/time.ts';
 import { timeOf } from '../../../lambda/extensions/history/records/timeline.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
+import { aSharedId } from '../../support/history/a-shared-id.ts';
 import { noise } from '../../support/history/test-system.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { applied, count, oneSource, SECOND_PARKED, type Sent } from '../../support/releases/one-source.ts';
@@ -231,3 +233,19 @@ describe('an event that was parked without a handler before another took its ID'
     expect(await h.json('events list')).toMatchObject([{ status: 'processed' }, { status: 'processed' }]);
   });
 });
+
+it.each(['first', 'second'])(
+  'history lists nothing as parked once an event is redriven after 40 days, if an ignored one with its ID came %s',
+  async (position) => {
+    const k = await aSharedId();
+    k.handle({ Paid: k.ok });
+    for (const type of position === 'first' ? ['shipped', 'paid'] : ['paid', 'shipped']) await k.send(1, {}, type);
+    await k.passDays(40);
+    k.handle({ paid: k.ok });
+
+    await k.redrive('--process-expired');
+
+    const { code, printed } = await k.run('events list --status parked --json');
+    expect([k.seen, await k.parked(), code, printed]).toEqual([[1], [], 0, []]);
+  },
+);
