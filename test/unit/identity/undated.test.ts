@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { toIso } from '../../../lambda/core/time.ts';
-import type { Handler } from '../../../lambda/oncehook.ts';
+import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
+import { aMailer, mail } from '../../support/history/a-mailer.ts';
+import { DATED } from '../../support/history/a-shared-id.ts';
 import { applied, count, type Definition, oneSource, type Sent } from '../../support/releases/one-source.ts';
 
 const DONE: Sent = { body: { type: 'bot.done' } };
@@ -89,4 +91,66 @@ it.each<[string, Definition, (now: string) => Sent]>([
   ],
 ])('the row of an event that %s expires, and has its result', async (_name, define, sent) => {
   expect(await rowOf(define, sent)).toEqual(['processed', true, true]);
+});
+
+describe('an event without a time that shares the ID of one with a time', () => {
+  it.each(['failed', 'running'])(
+    'is a duplicate on day 15, although the first was %s when it arrived',
+    async (state) => {
+      const second: Sent = { body: { id: 1, type: 'refunded' } };
+      let attempts = 0;
+      const paid: Handler = async (event, work) => {
+        if (++attempts === 1)
+          await (state === 'failed' ? Promise.reject(new Error('down')) : h.send(h.current, second));
+        return count(event, work);
+      };
+      const h = await oneSource((r) => ({ provider: r.hmac(DATED), on: { paid, refunded: count } }));
+      await h.send(h.current, { body: { id: 1, type: 'paid', at: toIso(h.clock.now()) } });
+      if (state === 'failed') await h.send(h.current, second);
+      await h.result();
+      await h.run('dlq redrive --all --process-ambiguous --yes');
+      expect(await h.result()).toEqual(applied(2));
+
+      await h.passDays(15);
+      await h.send(h.current, second);
+
+      expect(await h.result()).toEqual(applied(2));
+    },
+  );
+});
+
+describe('an event without a time whose message the consumer has applied', () => {
+  async function onDay(days: number) {
+    const m = await aMailer();
+    m.deploySources(defineSources({ ledger: { provider: hmac(SHOP), on: { paid: mail('receipt') } } }));
+    await m.payAs('ann', 'e1').then(m.consume);
+    await m.passDays(days);
+    return m;
+  }
+  const COMMANDS = [
+    'events replay ledger e1',
+    'events replay --type paid --applied-after 2020-01-01T00:00:00Z --applied-before 2026-12-02T00:00:00Z',
+    'inbox clear ledger e1',
+  ];
+
+  it.each(COMMANDS)('sends no second email after %s within the dedup window', async (command) => {
+    const m = await onDay(13);
+
+    expect((await m.run(`${command} --reason test --yes`)).code).toBe(0);
+    await m.payAs('ann', 'e1').then(() => m.pass(2));
+
+    expect([m.api.sent.length, m.messageOutcomes.at(-1)?.kind]).toEqual([1, 'duplicate']);
+  });
+
+  it.each(COMMANDS)('needs --repeat-messages for %s after the dedup window', async (command) => {
+    const m = await onDay(15);
+    const run = async (flag: string) => {
+      const { code, notes, printed } = await m.run(`${command} --reason test --yes${flag}`);
+      await m.payAs('ann', 'e1').then(() => m.pass(2));
+      return { isDone: code === 0, output: [notes, ...printed].join('\n'), sent: m.api.sent.length };
+    };
+
+    expect(await run('')).toEqual({ isDone: false, output: expect.stringContaining('--repeat-messages'), sent: 1 });
+    expect(await run(' --repeat-messages')).toMatchObject({ isDone: true, sent: 2 });
+  });
 });
