@@ -1,15 +1,20 @@
 /** Decides whether a parked event may be redriven. An event has risks that its park reason and its row do not show. */
+
+import { hasUniqueIds } from '../../lambda/authoring/unique-ids.ts';
 import { isBeforeCutover, isParkedForCutover } from '../../lambda/core/inbox/cutover.ts';
 import { type DedupWindow, mayBeForgotten, type ReadWindows } from '../../lambda/core/inbox/dedup-window.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { Risk } from '../../lambda/core/risks.ts';
+import { hasTypeOf } from '../../lambda/identity/shared-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
+import { unavailable } from '../base/expected-error.ts';
 import { type RedriveOverrides, type RedriveVerdict, redriveVerdict } from './redrive-verdict.ts';
 import type { DlqChoice } from './select-messages.ts';
 
@@ -26,6 +31,8 @@ export interface RunChecks {
   readonly readWindows: ReadWindows;
   /** Whether the operator decided about a second event without knowing that the first would be applied. */
   readonly isFirstUnsettled: (envelope: Envelope) => Promise<boolean>;
+  /** Whether the operator has confirmed that second events are treated as retries. */
+  readonly mayDropRetries: () => Promise<boolean>;
 }
 
 interface ParkedEvent {
@@ -39,10 +46,11 @@ export async function judgeEvent(
   deps: JudgeDeps,
   { envelope, rowKey, risks: parked }: ParkedEvent,
   options: RedriveOverrides & Pick<DlqChoice, 'id' | 'keys'>,
-  { readWindows, isFirstUnsettled }: RunChecks,
-): Promise<RedriveVerdict | { readonly kind: 'before-cutover' | 'first-unsettled' }> {
+  { readWindows, isFirstUnsettled, mayDropRetries }: RunChecks,
+): Promise<RedriveVerdict | { readonly kind: 'before-cutover' | 'first-unsettled' | 'retry-of-first' }> {
+  const isRetry = await isRetryOfFirst(deps, envelope);
   // A refusal needs no further read. The age is judged below, because a corrected `parkBefore` can lift it.
-  const others = parked.filter((risk) => risk !== 'age');
+  const others = parked.filter((risk) => risk !== 'age' && !(isRetry && risk === 'ambiguous-id'));
   const early = redriveVerdict(others, options);
   if (early.kind !== 'send') return early;
 
@@ -55,12 +63,13 @@ export async function judgeEvent(
     (await mayBeUnknownToInbox(deps, envelope, rowKey, readWindows)) ||
     (options.processExpired === true && (await isRepairOfForgottenEvent(deps, envelope)));
   // The row of the first event with a shared ID may have expired too, and the worker would then see no doubt.
-  const doubt: readonly Risk[] = isOld && envelope.sharedId !== undefined ? ['ambiguous-id'] : [];
+  const doubt: readonly Risk[] = isOld && envelope.sharedId !== undefined && !isRetry ? ['ambiguous-id'] : [];
   const risks: readonly Risk[] = isOld ? [...doubt, ...others, 'age'] : others;
 
   const verdict = redriveVerdict(risks, options);
   if (verdict.kind !== 'send') return verdict;
   if (risks.includes('ambiguous-id') && (await isFirstUnsettled(envelope))) return { kind: 'first-unsettled' };
+  if (isRetry && !(await mayDropRetries())) return { kind: 'retry-of-first' };
   // Accepting the age also overrides `parkBefore`, whatever parked the event.
   if (isOld && !isDecided) {
     // A failed read stops the redrive, unless it can never succeed, as with an older operator role.
@@ -70,6 +79,15 @@ export async function judgeEvent(
     if (side === 'before') return { kind: 'before-cutover' };
   }
   return verdict;
+}
+
+/** Whether the worker will treat a doubtful second event as a retry of the first, whatever the operator accepts. */
+async function isRetryOfFirst({ deployment, inbox, clock }: JudgeDeps, envelope: Envelope): Promise<boolean> {
+  if (envelope.sharedId === undefined) return false;
+  const source = (await deployment?.sources().catch(unavailable))?.get(withoutTenant(envelope.source));
+  if (source === undefined || !hasUniqueIds(source)) return false;
+  const first = (await inbox.read(inboxKey(envelope.source, envelope.sharedId)))?.row;
+  return first !== undefined && !isExpired(first, clock.now()) && hasTypeOf(envelope, first);
 }
 
 /** Compares the event with the deployed `parkBefore`. `undefined` without the option, whose removal proves nothing. */

@@ -60,7 +60,7 @@ async function checkRetriesId(
   if ((!isMissing && !mayHaveFormerId(source, event)) || isRepairSource(source.name)) return { kind: 'proceed' };
   const row = await deps.readRow(event.key);
   if (row !== undefined && !isExpired(row, deps.clock.now())) return { kind: 'proceed' };
-  if (isMissing && (await checkEarlierIds(deps.readRow, deps.clock, event, false)).kind !== 'process')
+  if (isMissing && (await checkEarlierIds(deps.readRow, deps.clock, event)).kind !== 'process')
     return { kind: 'proceed' };
 
   const delivery = await deps.open.identify(source, envelope);

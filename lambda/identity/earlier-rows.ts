@@ -9,12 +9,14 @@
  * An equal body hash means the same event. If the hashes differ, the preset's `onOtherBody` decides. Continuing under
  * the earlier ID keeps the same step keys and outbox IDs.
  */
+
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';
+import { hasTypeOf } from './shared-id.ts';
 
 export type EarlierVerdict =
   | { readonly kind: 'process' }
@@ -31,15 +33,19 @@ export const ambiguousWith = (row: InboxRow): FailureSummary => ({
   message: `this may be a retry of ${row.key}, stored under another ID. If so, discard it; otherwise run dlq redrive --process-ambiguous`,
 });
 
-/**
- * @param readRow A strongly consistent read.
- * @param isNew An operator decided that an ambiguous event is new. It does not override a certain duplicate.
- */
+interface Known {
+  /** An operator decided that an ambiguous event is new. It does not override a certain duplicate. */
+  readonly isNew?: boolean;
+  /** Whether the source now declares that its IDs are unique, which makes a doubtful second event a retry of the first. */
+  readonly hasUniqueIds?: boolean | undefined;
+}
+
+/** @param readRow A strongly consistent read. */
 export async function checkEarlierIds(
   readRow: InboxStore['read'],
   clock: Pick<Clock, 'now'>,
   event: InboundEvent,
-  isNew: boolean,
+  { isNew = false, hasUniqueIds }: Known = {},
 ): Promise<EarlierVerdict> {
   const read = async (key: string): Promise<InboxRow | undefined> => {
     const row = await readRow(key);
@@ -48,7 +54,11 @@ export async function checkEarlierIds(
 
   const matches: { readonly kind: 'duplicate' | 'continue' | 'ambiguous'; readonly row: InboxRow }[] = [];
   const first = event.sharedId === undefined ? undefined : await read(inboxKey(event.source, event.sharedId));
-  if (first !== undefined) matches.push({ kind: 'ambiguous', row: first });
+  if (first !== undefined)
+    matches.push({
+      kind: hasUniqueIds === true && hasTypeOf(event, first) ? asSameEvent(first) : 'ambiguous',
+      row: first,
+    });
   for (const earlier of event.earlierIds ?? []) {
     const row = await read(inboxKey(event.source, earlier.eventId));
     if (row === undefined) continue;
@@ -71,6 +81,8 @@ export async function checkEarlierIds(
   return { ...match, hasOwnRow: !isFinished(own) };
 }
 
+const asSameEvent = (row: InboxRow): 'duplicate' | 'continue' => (isFinished(row) ? 'duplicate' : 'continue');
+
 function judgeEarlierRow(
   event: InboundEvent,
   { idRule, onOtherBody, shared, retryCounter }: EarlierId,
@@ -78,7 +90,7 @@ function judgeEarlierRow(
 ): 'duplicate' | 'continue' | 'ambiguous' | 'distinct' {
   if ((row.idRule ?? 0) > idRule) return 'distinct';
   if (onOtherBody !== 'duplicate' && !hasSameBody(event, row, retryCounter)) return onOtherBody;
-  if (shared === undefined) return isFinished(row) ? 'duplicate' : 'continue';
+  if (shared === undefined) return asSameEvent(row);
   // The hash covers the whole batch, so it cannot show which of the entries with this ID the row belongs to.
   return shared === 'delivery' && isFinished(row) ? 'duplicate' : 'ambiguous';
 }

@@ -11,6 +11,8 @@
  *   and has a version that code without this protocol refuses.
  * - The row expires, and a copy then finds the ID free. The mark keeps the row for as long as the moved event's own.
  * - A copy takes the row between the read and the mark. The mark is conditional on the claim token.
+ * - The holder commits after the mark, and gives the row a TTL again. If the moved event's row never expires, the mark
+ *   stores a TTL in the year 9999, which every commit prefers to its own.
  * - The holder fails between the read and the mark, and its row must then not expire. Only a TTL that exists is extended.
  *
  * After a crash between the mark and the move, the delivery is unacknowledged or its message returns, and it moves then.
@@ -20,6 +22,7 @@ import type { Holder, IdTaken, InboundEvent } from '../core/event.ts';
 import { WHOLE_BODY } from '../core/event.ts';
 import { type FailureSummary, summarise } from '../core/failure.ts';
 import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished, storedType } from '../core/inbox/inbox-row.ts';
+import { stateOf } from '../core/inbox/row-state.ts';
 import type { EpochMs } from '../core/time.ts';
 import { hasSameBytes, type PayloadVerdict } from './same-payload.ts';
 
@@ -50,18 +53,12 @@ function judgeHolder(event: InboundEvent, row: InboxRow): HolderVerdict {
   if (held === undefined && row.type === own.placeholderType && !isShared && !isFinished(row)) return 'same';
   const isSameField = own.field !== undefined && own.field === held?.field;
   if (isSameField && own.isProof === true && own.isPlaceholder !== true) return 'another';
-  if (!event.types.map(storedType).includes(row.type) || (isShared && held !== undefined)) return 'doubt';
+  if (!hasTypeOf(event, row) || (isShared && held !== undefined)) return 'doubt';
   // Without the holder's fingerprint, only bytes can be compared, and the retries of built-in presets can change them.
   const differs = held === undefined ? own.field === WHOLE_BODY && !hasSameBytes(event, row) : isSameField;
-  return differs && (isShared || !awaitsProvider(row)) ? 'doubt' : 'same';
+  // Any row but a cleared one has steps, idempotency keys or a commit in another store, which another event must not inherit.
+  return differs && (isShared || row.status !== 'cleared') ? 'doubt' : 'same';
 }
-
-/**
- * Whether only a delivery may be left to finish the row. A changed retry must then take it over, to keep its steps and its
- * SQL record. If that delivery was another event, the first one is parked when it returns.
- */
-const awaitsProvider = ({ status, nextAttemptAt }: InboxRow): boolean =>
-  status === 'claimed' || status === 'cleared' || (status === 'failed' && nextAttemptAt === undefined);
 
 /** What a dead letter, a history record and an inbox row each know about their event. */
 export interface EventTraits {
@@ -90,8 +87,18 @@ export function isAnotherEvent(own: EventTraits, held: EventTraits, payload?: Pa
 
 /** The error of a doubtful second event. Its ID names the first event. */
 export function sharedIdError({ fingerprint }: InboundEvent): FailureSummary {
-  const advice =
-    fingerprint?.field === WHOLE_BODY ? ". If this sender's retries change the body, set uniqueIds: true" : '';
-  const message = `it differs from the event that has its ID without the last part. If it is a retry of that event, discard it. If it is another, run dlq redrive --process-ambiguous once the first is finished or discarded${advice}`;
+  const ofRetry =
+    fingerprint?.field === WHOLE_BODY
+      ? "If this sender's retries change the body, first decide each parked event that is truly another, and then set uniqueIds: true and redrive"
+      : 'If this is a retry of that event, discard it';
+  const message = `it differs from the event that has its ID. ${ofRetry}. To apply it as another event, run dlq redrive --id ID --process-ambiguous once the first has finished`;
   return summarise(Object.assign(new Error(message), { name: AMBIGUOUS_ID, stack: '' }));
 }
+
+/** Whether an event has the row's type. A second event with another type cannot be a retry of the first. */
+export const hasTypeOf = ({ types }: Pick<InboundEvent, 'types'>, row: InboxRow): boolean =>
+  types.map(storedType).includes(row.type);
+
+/** Whether a placeholder's attempt is running on the row, so that its content must wait, or it could commit first. */
+export const awaitsPlaceholder = ({ fingerprint }: InboundEvent, row: InboxRow, now: EpochMs): boolean =>
+  row.type === fingerprint?.placeholderType && stateOf(row, { now }) === 'running';

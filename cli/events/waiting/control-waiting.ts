@@ -2,7 +2,7 @@
  * Retries or parks one waiting event.
  *
  * Retrying changes no stored data: it sends a message, and the worker makes an extra attempt if the inbox row is still
- * failed. See `lambda/work/extra-attempt.ts`.
+ * failed or crashed. See `lambda/work/extra-attempt.ts`.
  *
  * Parking sends the dead letter first and updates the inbox row second, as a worker does, so a parked row always has a
  * dead letter. Parking can stop halfway in two ways:
@@ -29,7 +29,7 @@ import type { ActionResult } from '../../base/views.ts';
 import { type EventServices, type HistoryServices, requireHistory } from '../../records/event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
 import type { AuditInfo } from '../../toolkit/confirm.ts';
-import { obstacleOf } from './select-waiting.ts';
+import { obstacleOf, obstacleOfRetry } from './select-waiting.ts';
 
 /** Retries or parks one event. The result has the reason if the event was skipped. */
 export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
@@ -45,10 +45,10 @@ export async function openControl(services: EventServices, command: 'retry' | 'p
 }
 
 /** @param pace Waits before each message, for a caller whose loop does not limit the rate. */
-export function createRetry({ deployment }: HistoryServices, pace?: () => Promise<void>): WaitingAction {
+export function createRetry({ deployment, clock }: HistoryServices, pace?: () => Promise<void>): WaitingAction {
   return async (event) => {
     const { key } = summaryOf(event);
-    const obstacle = obstacleOf(event);
+    const obstacle = obstacleOfRetry(event, clock.now());
     if (obstacle !== undefined) return skipped(key, obstacle);
     await pace?.();
     const queue = await deployment.queue('events');

@@ -1,6 +1,8 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
 
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
+import { stateOf } from '../../../lambda/core/inbox/row-state.ts';
+import type { EpochMs } from '../../../lambda/core/time.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { matchesSource } from '../../base/source-filter.ts';
 import { suggestRedrive } from '../../inbox/redelivery-advice.ts';
@@ -58,10 +60,19 @@ export function obstacleOf(event: KnownEvent): string | undefined {
   if (status === 'claimed') return 'an attempt is running, or it timed out or crashed and awaits a retry or a resend';
   if (status === 'queued') return 'it was queued, and its attempt has not started';
   if (status !== 'failed') return `it is not waiting; its status is ${status}`;
-  if (event.record?.itemIndex === 'all') return 'it is a whole batch';
-  return event.record?.bodyHash === undefined || event.record.erased !== undefined
-    ? 'history has no payload'
-    : undefined;
+  return obstacleOfPayload(event);
+}
+
+/** An event whose attempt has crashed can be retried too, because no message or resend may be left to finish it. */
+export function obstacleOfRetry(event: KnownEvent, now: EpochMs): string | undefined {
+  const row = event.inbox?.row;
+  const hasCrashed = row !== undefined && row.source !== OUTBOX_SOURCE && stateOf(row, { now }) === 'crashed';
+  return hasCrashed ? obstacleOfPayload(event) : obstacleOf(event);
+}
+
+function obstacleOfPayload({ record }: KnownEvent): string | undefined {
+  if (record?.itemIndex === 'all') return 'it is a whole batch';
+  return record?.bodyHash === undefined || record.erased !== undefined ? 'history has no payload' : undefined;
 }
 
 /** An event in these statuses has not failed, so it cannot be parked. */

@@ -43,7 +43,7 @@ export async function ignoredRecord(
 
   // The check needs only the IDs and the hash. It is not retried, because a failed history write is queued.
   const event = fromEnvelope(envelope, { rawBody: new Uint8Array(), bodyHash: ignoredHash }, undefined);
-  const verdict = await checkEarlierIds(deps.inbox.read, deps.clock, event, false);
+  const verdict = await checkEarlierIds(deps.inbox.read, deps.clock, event);
   const ignored: HistoryRecord = { ...record, state: 'ignored', backfillUntil };
   if (verdict.kind === 'process') return ignored;
   if (verdict.kind !== 'ambiguous') return { ...record, rowKey: verdict.row.key };

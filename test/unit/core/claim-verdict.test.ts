@@ -120,12 +120,13 @@ describe('a claim on an existing inbox row', () => {
     const noted = (isCurrent: boolean, changes: Partial<InboxRow> = {}) =>
       row({ status: 'parked', failedAt: T0, [note]: { at: T0, isCurrent, wasParked: true }, ...changes });
     const later = { sentAt: plus(T0, 60_000), isRedrive: false };
+    const ofResend = note === 'discard' ? 'take-over' : 'already-parked';
 
     it.each<[string, MessageInfo | undefined, string]>([
       ['a message that was received at that moment', { ...later, receivedAt: T0 }, 'already-parked'],
       ['a message without a time of receipt', later, 'already-parked'],
-      ['a message that was received afterwards', { ...later, receivedAt: plus(T0, 1) }, 'take-over'],
-      ['a new delivery', undefined, 'take-over'],
+      ['a message that was received afterwards', { ...later, receivedAt: plus(T0, 1) }, ofResend],
+      ['a new delivery', undefined, ofResend],
     ])('by %s gets the expected verdict', (_case, message, kind) => {
       expect(decideClaim(noted(true), 'mine', T0, message).kind).toBe(kind);
     });
@@ -171,6 +172,9 @@ it.each<[InboxStatus, string, boolean]>([
   ['claimed', 'other', false],
   ['parked', 'mine', false],
   ['processed', 'mine', false],
-])('a %s row with the token "%s" allows the extra attempt of events retry: %s', (status, claimToken, expected) => {
-  expect(allowsExtraAttempt(row({ status, claimToken }), 'mine')).toBe(expected);
-});
+])(
+  'a %s row with the token "%s" allows the extra attempt of a retry message that has returned: %s',
+  (status, claimToken, expected) => {
+    expect(allowsExtraAttempt(row({ status, claimToken }), 'mine', false)).toBe(expected);
+  },
+);

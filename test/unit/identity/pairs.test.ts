@@ -245,7 +245,7 @@ describe('deliveries with one ID, each sent twice,', () => {
     const [parked] = (await run(each ?? expect.fail())).parked();
 
     expect(parked?.eventId).toMatch(/\|[0-9a-f]{16}$/);
-    expect(parked?.parked?.lastError?.message.endsWith('set uniqueIds: true')).toBe(isNamed);
+    expect(parked?.parked?.lastError?.message.includes('set uniqueIds: true')).toBe(isNamed);
   });
 });
 

@@ -307,29 +307,20 @@ describe('a doubtful second event', () => {
     expect(await h.result()).toEqual(applied(1));
   });
 
-  it('is discarded without the first one, which is still failing', async () => {
+  it('is discarded without the first one, once that has finished', async () => {
     const h = await anOrderBook();
     h.api.error = new Error('unavailable');
     await h.send(h.current, order('paid', 1), order('paid', 2));
     h.api.error = undefined;
 
+    expect((await h.run('dlq discard --all --reason test --yes')).code).toBe(1);
+    await h.current.pass(hours(1));
     expect((await h.run('dlq discard --all --reason test --yes')).code).toBe(0);
 
     expect([await h.result(), await h.balances()]).toEqual([applied(1), { 1001: 1 }]);
   });
 
-  it('continues the steps of a row that only the provider can finish, if it has the same type', async () => {
-    const h = await anOrderBook({ onFailure: 'ask-provider' });
-    h.api.error = new Error('unavailable');
-    await h.current.deliver('shop', order('paid', 1).body);
-    h.api.error = undefined;
-
-    await h.send(h.current, order('paid', 2));
-
-    expect([await h.result(), h.api.calls]).toEqual([applied(1), 1]);
-  });
-
-  it('does not continue them with another type, or once the row is shared', async () => {
+  it('does not continue the steps of a row that only the provider can finish', async () => {
     const h = await anOrderBook({ onFailure: 'ask-provider' });
     h.api.error = new Error('unavailable');
     await h.current.deliver('shop', order('paid', 1).body);

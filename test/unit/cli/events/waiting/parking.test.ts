@@ -52,13 +52,13 @@ describe('events park', () => {
     expect(stack.route.calls).toHaveLength(1);
   });
 
-  it.each(['a redrive', 'a new delivery'])('is undone by %s, which applies the event once', async (how) => {
+  it('is undone by a redrive, which applies the event once', async () => {
     const stack = await anOutage();
     await stack.fail(['e1']);
     await stack.run(PARK);
     stack.route.error = undefined;
 
-    await (how === 'a redrive' ? stack.run('dlq redrive --because operator') : stack.fail(['e1']));
+    await stack.run('dlq redrive --because operator');
     await stack.drain();
 
     expect(await stack.applied()).toEqual({ e1: 1 });
