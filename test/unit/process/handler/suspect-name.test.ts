@@ -65,15 +65,17 @@ describe.each([
   });
 });
 
-it('logs suspect-name for the event that is skipped as a twin, too', async () => {
-  const receiver = await receiverOf(naming('paid:null'));
-  const printed = captureWarnings();
+it.each([
+  [[], 'parked'],
+  [['suspect-name'], 'duplicate'],
+] as const)('with ignoreWarnings %j, a second event under such a name is %s', async (ignoreWarnings, expected) => {
+  const receiver = await receiverOf(naming('paid:null'), { ignoreWarnings });
+  captureWarnings();
   await receiver.send('shop', NULL_AS_TEXT);
 
   const { outcome } = await receiver.send('shop', { ...NULL_AS_TEXT, id: 'evt_2' });
 
-  expect(outcome).toBe('duplicate');
-  expect(printed()).toContain('"eventId":"evt_2","warning":"suspect-name"');
+  expect(outcome).toBe(expected);
 });
 
 it("raises suspect-name for a consumer's name", async () => {
