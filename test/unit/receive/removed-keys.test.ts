@@ -191,15 +191,15 @@ describe('the record of keys', () => {
 });
 
 describe('doctor', () => {
-  it('lists the removed keys, and fails once an event has been parked', async () => {
+  it('lists the removed keys, and warns once an event has been parked', async () => {
     const h = await aShop();
     await h.release(['paid']);
     await h.receive('r1');
 
-    const { printed, code } = await h.run('doctor --no-probes');
+    const { printed } = await h.run('doctor --no-probes');
 
     expect(printed).toContainEqual(expect.stringMatching(/^ok +removed keys of shop: refunds\/create\./));
-    expect(code).not.toBe(0);
+    expect(printed).toContainEqual(expect.stringMatching(/^warn +DLQ of the events queue: about 1 message/));
   });
 
   it('sends no signed probe that a removed key would park', async () => {
