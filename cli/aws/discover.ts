@@ -1,6 +1,6 @@
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { decodeSource, snapshotsKey, tenantSnapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
-import { TARGETS_OUTPUT, type TargetsOutput, TENANTS_OUTPUT } from '../../lambda/contract.ts';
+import { TARGETS_OUTPUT, type TargetsOutput, TENANTS_OUTPUT, topicsKey } from '../../lambda/contract.ts';
 import { type SourceName, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
@@ -28,6 +28,8 @@ interface Discovered {
   /** The targets of `publish`. The emulator reports none, because it replaces them with stand-ins. */
   readonly targets: TargetsOutput;
   readSources(): Promise<Sources | undefined>;
+  /** The consumer's topics. `undefined` if it lists none. */
+  readTopics(): Promise<readonly string[] | undefined>;
   /** By role. `undefined` if the emulator's state file names no stack. */
   readFunctionNames(): Promise<Readonly<Record<string, string>> | undefined>;
 }
@@ -42,6 +44,12 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
     );
     // The snapshots have the declared order. An emulator that stores none is known only by its secrets.
     const names = new Set([...(sources?.keys() ?? []), ...Object.keys(state.secrets)]);
+    async function readLocalStack() {
+      const name = valueAt(state, ['stackName']);
+      if (typeof name !== 'string') return undefined;
+      const stack = await (await import('./stack.ts')).readStack(clientConfig(target, 'cloudformation'), name);
+      return { ...stack, receiver: receiverOf(name, stack.outputs) };
+    }
     return {
       resources: resourcesOfLocal(state),
       sourceNames: [...names].filter((name) => !name.includes(':')).map(withoutTenant),
@@ -49,13 +57,10 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
       createdAt: undefined,
       targets: {},
       readSources: async () => sources,
-      async readFunctionNames() {
-        const stack = valueAt(state, ['stackName']);
-        if (typeof stack !== 'string') return undefined;
-        const { readStack } = await import('./stack.ts');
-        const { outputs } = await readStack(clientConfig(target, 'cloudformation'), stack);
-        return functionNamesOf(outputs, receiverOf(stack, outputs));
-      },
+      readTopics: () =>
+        readLocalStack().then(async (stack) => stack && topicsIn(await stack.readMetadata(), stack.receiver)),
+      readFunctionNames: () =>
+        readLocalStack().then((stack) => stack && functionNamesOf(stack.outputs, stack.receiver)),
     };
   }
   const { readStack } = await import('./stack.ts');
@@ -80,8 +85,14 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
       const lists = [snapshotsKey, tenantSnapshotsKey].map((keyOf) => valueAt(metadata, [keyOf(receiver)]));
       return lists.some(Array.isArray) ? decodeSources(lists.filter(Array.isArray).flat()) : undefined;
     },
+    readTopics: async () => topicsIn(await readMetadata(), receiver),
     readFunctionNames: async () => functionNamesOf(outputs, receiver),
   };
+}
+
+function topicsIn(metadata: unknown, receiver: string): readonly string[] | undefined {
+  const topics = valueAt(metadata, [topicsKey(receiver)]);
+  return typeof topics === 'string' ? JSON.parse(topics) : undefined;
 }
 
 function decodeSources(snapshots: unknown): Sources | undefined {

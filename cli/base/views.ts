@@ -307,6 +307,8 @@ export interface PauseState {
   readonly note: { readonly by: string; readonly reason: string; readonly at: string } | undefined;
   /** A warning that lists the inline sources, whose deliveries are still processed during a pause. */
   readonly unheld: string | undefined;
+  /** The paused topics, each with the command that resumes it. */
+  readonly topics: readonly (NonNullable<PauseState['note']> & { readonly topic: string; readonly resume: string })[];
 }
 
 export interface Delivery extends EventKey {

@@ -1,7 +1,6 @@
 /**
  * Pauses and resumes the worker by disabling and enabling its event source mapping. The functions therefore need not
  * check a pause flag, and waiting events do not use up their attempts.
- * No command pauses one topic, because every consumer would pay a read for that. A deployment can stop a topic.
  *
  * A note records who paused the worker and why. It is written before the mapping is disabled and removed after the
  * mapping is enabled, so a pause always has a note. If a note exists while the mapping is enabled, a command was

@@ -6,7 +6,7 @@ import type { ProcessDeps } from './store.ts';
 
 /** Logs an error that was thrown outside user code, and returns the event's outcome. */
 export function errorOutcome(
-  { telemetry }: ProcessDeps,
+  { telemetry }: { readonly telemetry: Pick<ProcessDeps['telemetry'], 'warn'> },
   { source, eventId }: InboundEvent,
   error: unknown,
 ): EventOutcome {

@@ -173,7 +173,7 @@ describe.each([
 
 it('fires nothing if DynamoDB fails once for a message that has waited for an hour', async () => {
   const app = await aMessageHandler(async () => {
-    throw new RetryLater(7200);
+    throw new RetryLater(7200, 'not ready');
   });
   await app.send('e1');
   app.clock.advance(hours(1));

@@ -87,6 +87,7 @@ export async function runSearch(line: string, { respond, cli = CURRENT, latency 
     sources: async () => sources,
     release: async () => 'fixed',
     hasConsumer: async () => true,
+    topics: async () => undefined,
     metrics: async () => ({ read: async () => [] }),
     inspection: async () => ({
       historySpan: async () => ({ createdAt: 0, inboxCreatedAt: 0, days: 'forever' }),

@@ -18,6 +18,7 @@ import {
 import { createPark, createRetry, openControl, type WaitingAction } from '../../events/waiting/control-waiting.ts';
 import { obstacleOf, selectWaiting } from '../../events/waiting/select-waiting.ts';
 import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../pause/pause.ts';
+import { resumeCommand } from '../../pause/pause-topic.ts';
 import { type EventServices, openEventServices } from '../../records/event-services.ts';
 import { splitKey, summaryOf } from '../../records/event-summary.ts';
 import { slotOf } from '../../records/messages.ts';
@@ -83,7 +84,9 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
 
   app.get('/pause', async (c) => {
     const { deployment } = await connect();
-    return c.json<PauseState>({ ...(await readPause(deployment)), unheld: await describeUnheld(deployment) });
+    const pauses = await (await deployment.inbox()).readPauses();
+    const topics = pauses.map((each) => ({ ...each, resume: resumeCommand(each.topic) }));
+    return c.json<PauseState>({ ...(await readPause(deployment)), topics, unheld: await describeUnheld(deployment) });
   });
   app.post('/pause', async (c) => {
     const decision = await parseBody(PAUSE, c.req);

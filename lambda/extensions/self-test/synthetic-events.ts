@@ -109,8 +109,8 @@ export async function processMessage(host: QueueHost, record: SQSRecord, invocat
   const retention = { dedupWindowDays: RETENTION_DAYS };
   const isolated = { telemetry: SILENT, sqs: NO_QUEUES };
   if (host.name === 'consume') {
-    const consumer = { handle: async () => {} };
-    return host.create({ ...host.config, ...retention }, { ...host.parts, ...isolated, consumer })(event, invocation);
+    const own = { consumer: { handle: async () => {} }, readPauses: async () => [] };
+    return host.create({ ...host.config, ...retention }, { ...host.parts, ...isolated, ...own })(event, invocation);
   }
 
   const { config, parts, create } = host;

@@ -72,6 +72,7 @@ export async function anOperatorOfADeployment({
     readSources: async () => undefined,
     hasDeliveries,
     hasConsumer: async () => true,
+    topics: async () => undefined,
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
     outbox: async () => createOperatorOutbox({ client, table: TABLES.outbox, isLocal: false }),
     sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),

@@ -23,7 +23,9 @@ export const CHECKS = [
   'changed path',
   'route settings',
   'pause across a deployment',
+  'paused topic',
   'dedup hits in CloudWatch',
+  "keeper's metric",
   'dashboard queries',
   'alarm expressions',
   'dead-letter alarm',
@@ -37,6 +39,7 @@ export type CheckName = (typeof CHECKS)[number];
 /** The checks that are not started on MiniStack. Any other check must pass there, unless it only measures AWS. */
 const NOT_ON_MINISTACK: Readonly<Partial<Record<CheckName, string>>> = {
   'dedup hits in CloudWatch': 'MiniStack does not extract metrics from logs.',
+  "keeper's metric": 'MiniStack does not extract metrics from logs.',
   'dashboard queries': 'MiniStack evaluates neither metric math nor the filters of log queries.',
   'alarm expressions': 'MiniStack does not evaluate metric math.',
   'dead-letter alarm': 'MiniStack has no metrics for queues.',

@@ -105,7 +105,7 @@ describe('a message that fails', () => {
 
     const kept = await round();
 
-    expect(order).toEqual(['PutItemCommand', 'SendMessageCommand', 'UpdateItemCommand']);
+    expect(order).toEqual(['GetItemCommand', 'PutItemCommand', 'SendMessageCommand', 'UpdateItemCommand']);
     expect(kept).toEqual([]);
     expect(queue.deadLetters).toMatchObject([{ attributes: { id: ID, reason: 'permanent' } }]);
   });

@@ -40,7 +40,7 @@ describe('a waiting message', () => {
     expect([kinds(), hooks]).toEqual([SCHEDULE_MS.map(() => 'failed'), SCHEDULE_MS.map(() => 'failed')]);
   });
 
-  it('costs one read when it returns before it is due', async () => {
+  it('costs one read, besides that of the paused topics, when it returns before it is due', async () => {
     const { put, runFor, stage } = await anOutage();
     put();
     await runFor(32 * MINUTE);
@@ -48,7 +48,7 @@ describe('a waiting message', () => {
 
     await runFor(5 * MINUTE);
 
-    expect(stage.calls.slice(before).map(({ name }) => name)).toEqual(['GetItemCommand']);
+    expect(stage.calls.slice(before).map(({ name }) => name)).toEqual(['GetItemCommand', 'GetItemCommand']);
   });
 
   it('shares one schedule with its copy', async () => {

@@ -19,7 +19,14 @@ interface PauseProps {
   readonly children: (control: ComponentChildren) => ComponentChildren;
 }
 
-/** Shows a banner above every page while the worker is paused. */
+const byWhom = ({ by, at, reason }: NonNullable<PauseState['note']>): VNode => (
+  <>
+    {' '}
+    by {visible(by)} since <Time at={at} /> ({visible(reason)})
+  </>
+);
+
+/** Shows a banner above every page while the worker or a topic is paused. */
 export function PauseBar({ session, children }: PauseProps): VNode {
   const { data, error, reload } = useResource<PauseState>('api/pause', session.refreshMs * REFRESH_FACTOR);
   const [kind, setKind] = useState<'pause' | 'resume'>();
@@ -29,12 +36,7 @@ export function PauseBar({ session, children }: PauseProps): VNode {
     </button>
   );
   const note = data?.note;
-  const who = note !== undefined && (
-    <>
-      {' '}
-      by {visible(note.by)} since <Time at={note.at} /> ({visible(note.reason)})
-    </>
-  );
+  const who = note !== undefined && byWhom(note);
 
   function close(): void {
     setKind(undefined);
@@ -64,6 +66,12 @@ export function PauseBar({ session, children }: PauseProps): VNode {
           </span>
         </div>
       )}
+      {data?.topics.map((pause) => (
+        <div key={pause.topic} class="notice warning" role="status">
+          <strong>{pause.topic === '*' ? 'Every topic' : `The topic ${visible(pause.topic)}`} is paused</strong>
+          {byWhom(pause)}. Its messages wait until you run <code>{pause.resume}</code>
+        </div>
+      ))}
       {children(
         error === undefined ? (
           data?.isPaused === false && note === undefined && button('Pause worker', 'pause')

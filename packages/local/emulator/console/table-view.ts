@@ -1,6 +1,7 @@
 import { type AttributeValue, type DynamoDBClient, ScanCommand } from '@aws-sdk/client-dynamodb';
 import type { TableView } from '../../../../cli/base/views.ts';
 import { RULE_KEYS_KEY } from '../../../../lambda/adapters/dynamodb/key-record.ts';
+import { PAUSES_KEY } from '../../../../lambda/adapters/dynamodb/pause-record.ts';
 import { WINDOWS_KEY } from '../../../../lambda/contract.ts';
 
 const ROWS_READ = 200;
@@ -11,7 +12,7 @@ export async function viewTable(client: DynamoDBClient, key: string, name: strin
   const { Items = [], LastEvaluatedKey: next } = await client.send(
     new ScanCommand({ TableName: name, Limit: ROWS_READ }),
   );
-  const items = Items.filter(({ id }) => id?.S !== WINDOWS_KEY && id?.S !== RULE_KEYS_KEY);
+  const items = Items.filter(({ id }) => ![WINDOWS_KEY, RULE_KEYS_KEY, PAUSES_KEY['id']?.S].includes(id?.S ?? ''));
   const columns = columnsOf(items);
   const rows = items
     .toSorted((a, b) => timeOf(b).localeCompare(timeOf(a)))

@@ -3,7 +3,12 @@ import { readFileSync } from 'node:fs';
 import { CloudWatch, type GetMetricDataInput, type MetricAlarm } from '@aws-sdk/client-cloudwatch';
 import { CloudWatchLogs } from '@aws-sdk/client-cloudwatch-logs';
 import { expect, it } from 'vitest';
-import { CAUSED, checkAlarmExpressions, checkDeadLetterAlarm } from '../../../tools/verify-aws/checks/cloudwatch.ts';
+import {
+  CAUSED,
+  checkAlarmExpressions,
+  checkDeadLetterAlarm,
+  checkKeeperMetric,
+} from '../../../tools/verify-aws/checks/cloudwatch.ts';
 import { answering, manualWaits } from './fake-aws.ts';
 
 const plain = (name: string): MetricAlarm => ({ MetricName: name, Period: 300, Statistic: 'Sum' });
@@ -29,7 +34,9 @@ function monitoringOf({ series: changes, firesAfterMinutes = 19, withoutAlarm }:
     ...Object.fromEntries(Object.entries(CAUSED).map(([name, least]) => [name, [0, least]])),
     ...changes,
   };
-  const names = [...Object.keys(CAUSED), 'EventsDlq', 'WorkErrors'].filter((name) => name !== withoutAlarm);
+  const names = [...Object.keys(CAUSED), 'EventsDlq', 'KeeperSilent', 'WorkErrors'].filter(
+    (name) => name !== withoutAlarm,
+  );
   const cloudWatch = answering(new CloudWatch({ region: 'eu-central-1' }), {
     DescribeAlarms: () => ({
       MetricAlarms: names.map((name) => ({
@@ -64,8 +71,20 @@ it.each([
   await expect(checkDeadLetterAlarm(monitoringOf(differences))).rejects.toThrow(problem);
 });
 
+it("waits for the keeper's count of the parked event", async () => {
+  expect(await checkKeeperMetric(monitoringOf({ series: { ParkedEvents: [0, 1] } }))).toContain('counted');
+});
+
+it.each([
+  [{}, 'has no data'],
+  [{ series: { ParkedEvents: [0, 0] } }, 'is 0'],
+  [{ series: { ParkedEvents: [1] }, withoutAlarm: 'KeeperSilent' }, 'KeeperSilent is missing'],
+])("fails the keeper's metric with %j", async (differences, problem) => {
+  await expect(checkKeeperMetric(monitoringOf(differences))).rejects.toThrow(problem);
+});
+
 it('accepts late data, and an alarm without data if nothing caused any', async () => {
-  expect(await checkAlarmExpressions(monitoringOf())).toContain('the queries of 8 alarms');
+  expect(await checkAlarmExpressions(monitoringOf())).toContain('the queries of 9 alarms');
 });
 
 it.each([

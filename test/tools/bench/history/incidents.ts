@@ -99,6 +99,7 @@ async function count(store: Store, line: string, lines: number) {
     sources: async () => sources,
     release: async () => 'fixed',
     hasConsumer: async () => true,
+    topics: async () => undefined,
     metrics: async () => ({ read: async () => [] }),
     inspection: async () => ({
       historySpan: async () => ({ createdAt: 0, inboxCreatedAt: 0, days: 'forever' }),

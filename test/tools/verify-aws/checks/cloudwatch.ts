@@ -1,6 +1,7 @@
 /** The checks of alarms, and how they and the dashboard's checks read metrics. MiniStack can run none of them. */
 import { CloudWatch, type MetricAlarm, type MetricDataQuery } from '@aws-sdk/client-cloudwatch';
 import { CloudWatchLogs } from '@aws-sdk/client-cloudwatch-logs';
+import { METRICS } from '../../../../lambda/contract.ts';
 import { ensure } from '../checklist.ts';
 import type { Receiver } from '../receiver.ts';
 
@@ -41,6 +42,20 @@ export function checkDeadLetterAlarm(monitoring: Monitoring): Promise<string> {
     const state = (await readAlarms(monitoring)).get('EventsDlq')?.StateValue ?? 'missing';
     ensure(state === 'ALARM', `The alarm EventsDlq is ${state}, although an event is parked.`);
     return 'EventsDlq fired for the parked event.';
+  });
+}
+
+/** `EventsDlq` can also fire for a dead letter that is still in its queue, so it does not show that the keeper counts. */
+export function checkKeeperMetric(monitoring: Monitoring): Promise<string> {
+  const Metric = { Namespace: monitoring.output('MetricNamespace'), MetricName: METRICS.parkedEvents };
+  const query = { Id: 'parked', MetricStat: { Metric, Period: 300, Stat: 'Maximum' } };
+  return monitoring.waits.forMetric(async () => {
+    const [values = []] = await readSeries(monitoring, [query]);
+    ensure(values.length > 0, "ParkedEvents has no data. Check the keeper's schedule and log.");
+    ensure(Math.max(...values) > 0, 'ParkedEvents is 0, although an event is parked.');
+    const state = (await readAlarms(monitoring)).get('KeeperSilent')?.StateValue ?? 'missing';
+    ensure(state === 'OK', `The alarm KeeperSilent is ${state}, although the keeper reports.`);
+    return 'ParkedEvents counted the parked event, and KeeperSilent is quiet.';
   });
 }
 

@@ -58,6 +58,33 @@ export async function checkConsumer({ url, accept, expectBalance }: Receiver): P
   return 'A queued event that was delivered twice emitted a message, which was applied once.';
 }
 
+/** The message's row shows that the consumer has received it, so an unchanged balance is not merely a slow queue. */
+export async function checkPausedTopic({
+  project,
+  waits,
+  url,
+  accept,
+  read,
+  expectBalance,
+}: Receiver): Promise<string> {
+  const event = newEvent('emit', 'paused');
+  try {
+    await project.cli('pause --topic credit --reason verification --by verify-aws');
+    await accept(url('queued'), event);
+    const isApplied = async (): Promise<boolean> => (await read(event.account)) !== undefined;
+    await waits.forEffect(async () => {
+      const isWaiting = (await project.cli(`events show queued ${event.id}`)).includes('its topic was paused');
+      ensure(isWaiting || (await isApplied()), 'The message of the paused topic did not reach the consumer.');
+    });
+    await waits.sleep(waits.holdMs);
+    ensure(!(await isApplied()), 'A message was applied although its topic was paused.');
+  } finally {
+    await project.cli('resume --topic credit');
+  }
+  await expectBalance(event.account, event.amount);
+  return 'The consumer received a message of a paused topic, and ran it only after `resume --topic`.';
+}
+
 export async function checkTenant({ provider, url, accept, write, expectBalance }: Receiver): Promise<string> {
   const secrets = { acme: newSecret(), globex: newSecret() };
   const event = newEvent('credit', 'sales');

@@ -58,7 +58,11 @@ it('the console shows who paused processing and why until it is resumed, and how
   expect((await call('pause', WHO)).body).toEqual({ runningMs: 140_000 });
   expect((await call('pause')).body).toMatchObject({ isPaused: true, note: WHO });
   await call('resume', {});
-  expect((await call('pause')).body).toEqual({ isPaused: false, unheld: expect.stringContaining('inline') });
+  expect((await call('pause')).body).toEqual({
+    isPaused: false,
+    topics: [],
+    unheld: expect.stringContaining('inline'),
+  });
 });
 
 it.each([

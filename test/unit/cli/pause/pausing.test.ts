@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkMappings } from '../../../../cli/doctor/checks.ts';
+import { WORKER_PROTOCOL } from '../../../../lambda/contract.ts';
 import { hours, seconds, toIso } from '../../../../lambda/core/time.ts';
+import { aMailer } from '../../../support/history/a-mailer.ts';
 import { anOutage } from '../../../support/history/an-outage.ts';
 
 const PAUSE = 'pause --reason migration --by ada';
@@ -101,4 +103,107 @@ describe('oncehook pause', () => {
       expect([stack.route.calls.length, (await stack.row('e1')).status]).toEqual([2, status]);
     },
   );
+});
+
+describe('oncehook pause --topic', () => {
+  const PAUSE_TOPIC = `${PAUSE} --topic receipt`;
+
+  async function aStack(protocol: number = WORKER_PROTOCOL.version) {
+    const m = await aMailer();
+    const inspection = await m.deployment.inspection();
+    const variables = { ...(await inspection.workEnvironment()), [WORKER_PROTOCOL.variable]: `${protocol}` };
+    m.deployment.inspection = async () => ({ ...inspection, workEnvironment: async () => variables });
+    m.deployment.topics = async () => ['receipt', 'crm'];
+    return m;
+  }
+
+  it('returns once no consumer can start an attempt, says what it does not stop, and leaves the worker running', async () => {
+    const m = await aStack();
+    await m.payAs('cus_1', 'e1').then(m.consume);
+
+    const { code, notes, printed } = await m.run(PAUSE_TOPIC);
+    await m.payAs('cus_2', 'e2').then(m.consume);
+
+    expect([code, m.api.mailed, m.mapping.state]).toEqual([0, ['cus_1@example.com'], 'Enabled']);
+    expect(notes).toMatch(/steps of an event's handler, or outbound webhooks.*call that was already made/s);
+    expect(printed.join()).toContain('resume --topic receipt');
+    await m.run('resume --topic receipt').then(() => m.pass(5));
+    expect(m.api.mailed).toEqual(['cus_1@example.com', 'cus_2@example.com']);
+  });
+
+  it('is shown with its operator by doctor, stats and the console, and is no backlog of a rate limit', async () => {
+    const m = await aStack();
+    await m.run(PAUSE_TOPIC);
+    await m.payAs('cus_1', 'e1').then(() => m.pass(30));
+    const shown = expect.stringMatching(
+      /^Topic receipt is paused by ada since .*\(migration\).*resume --topic receipt/,
+    );
+
+    const findings = await m.json('doctor --no-probes');
+
+    expect(findings).toContainEqual({ check: 'paused topics', verdict: 'warn', detail: shown });
+    expect(findings).toContainEqual(expect.objectContaining({ check: 'outbox messages', verdict: 'ok' }));
+    expect(JSON.stringify(findings)).not.toContain('perSecond');
+    expect((await m.run('stats')).printed).toContainEqual(shown);
+    expect(await m.json('stats')).toMatchObject([{ pausedTopics: [{ topic: 'receipt', by: 'ada' }] }]);
+    expect(await m.call('pause')).toMatchObject({ isPaused: false, topics: [{ topic: 'receipt', by: 'ada' }] });
+    expect((await m.run('resume')).notes).toContain('Topic receipt is paused');
+  });
+
+  it('lets an operator park a paused message, but not retry it', async () => {
+    const m = await aStack();
+    await m.run(PAUSE_TOPIC);
+    await m.payAs('cus_1', 'e1').then(() => m.pass(1));
+
+    await m.run('events retry --messages --all --yes').then(() => m.pass(6));
+    await m.run('events park --messages --topic receipt --reason wrong --yes').then(() => m.pass(6));
+
+    expect([m.api.attempted, m.inQueue('outbox'), m.inQueue('outboxDlq')]).toEqual([[], [], ['ledger#e1#1']]);
+  });
+
+  it.each([
+    ['*', 'receipt'],
+    ['receipt', '*'],
+  ])('ending the pause %s does not end the pause %s, and says so', async (ended, left) => {
+    const m = await aStack();
+    for (const topic of [ended, left]) await m.run(`${PAUSE} --topic ${topic}`);
+    await m.payAs('cus_1', 'e1');
+
+    const { printed, notes } = await m.run(`resume --topic ${ended}`);
+    await m.pass(10);
+
+    expect([printed, m.api.attempted]).toEqual([['That pause has ended, but another remains.'], []]);
+    expect(notes).toContain(left === '*' ? "resume --topic '*'" : 'resume --topic receipt');
+  });
+
+  it('keeps the start time when it is repeated, and does not claim to be in effect with --no-wait', async () => {
+    const m = await aStack();
+    const at = toIso(m.clock.now());
+    await m.run(PAUSE_TOPIC);
+
+    expect(await m.json('pause --topic receipt --reason longer --no-wait')).toMatchObject([{ isInEffect: false }]);
+    expect(await (await m.deployment.inbox()).readPauses()).toMatchObject([{ reason: 'longer', at }]);
+  });
+
+  it.each([
+    ['a consumer that would ignore it', 4, {}, /Deploy this release first/],
+    ['an unknown topic', 5, { topics: async () => ['crm'] }, /no topic "receipt".*crm/],
+    ['outbound webhooks', 5, { hasDeliveries: true }, /outbound webhooks/],
+    ["another reader's messages", 5, { hasConsumer: async () => false }, /no consumer/],
+  ])('refuses %s', async (_case, protocol, changes, message) => {
+    const m = await aStack(protocol);
+    Object.assign(m.deployment, changes);
+
+    const { code, notes } = await m.run(PAUSE_TOPIC);
+
+    expect([code, notes]).toEqual([1, expect.stringMatching(message)]);
+    expect(await (await m.deployment.inbox()).readPauses()).toEqual([]);
+  });
+
+  it('warns that it cannot check the spelling for a consumer that is a single function', async () => {
+    const m = await aStack();
+    m.deployment.topics = async () => undefined;
+
+    expect(await m.run(PAUSE_TOPIC)).toMatchObject({ code: 0, notes: expect.stringContaining('not checked') });
+  });
 });
