@@ -19,14 +19,18 @@ async function limited(interval: number, handle: MessageHandler, options = {}, r
 }
 
 /** The API pays for `a`, but no response arrives until the outage ends. It forgets a key after 24 hours. */
-async function payments(interval: number, ids: string, outage: number, options = {}) {
+async function payments(interval: number, ids: string, outage: number, options = {}, stepOptions = {}) {
   const paid: number[] = [];
   const pay: MessageHandler = ({ id }, work) =>
-    work.step('pay', async () => {
-      const at = c.clock.now() - T0;
-      if (id === 'shop#a#1' && at - (paid.at(-1) ?? -Infinity) >= hours(24)) paid.push(at);
-      if (at < outage) throw new Error('504');
-    });
+    work.step(
+      'pay',
+      async () => {
+        const at = c.clock.now() - T0;
+        if (id === 'shop#a#1' && at - (paid.at(-1) ?? -Infinity) >= hours(24)) paid.push(at);
+        if (at < outage) throw new Error('504');
+      },
+      stepOptions,
+    );
   const c = await limited(interval, pay, options);
   c.put(ids);
   await c.runFor(hours(31));
@@ -45,12 +49,18 @@ it.each([
 });
 
 it.each([
-  ['after a short retryFor', hours(2), hours(1)],
-  ['after a day if retryFor allows it', hours(13), hours(48)],
-])('retries a message whose slot comes %s', async (_, interval, retryFor) => {
-  const c = await payments(interval, 'ab', 1, { retryFor });
+  ['after a short retryFor', hours(2), hours(1), {}],
+  ['after a day if retryFor and its step allow it', hours(13), hours(48), { alreadyDone: nothing }],
+])('retries a message whose slot comes %s', async (_, interval, retryFor, stepOptions) => {
+  const c = await payments(interval, 'ab', 1, { retryFor }, stepOptions);
 
   expect([(await c.row('a')).status, c.parks()]).toEqual(['processed', []]);
+});
+
+it('does not pay again at a slot after a day, although retryFor is longer', async () => {
+  const c = await payments(hours(13), 'ab', 1, { retryFor: hours(48) });
+
+  expect([c.paid, c.parks()]).toEqual([[0], ['unconfirmed']]);
 });
 
 it("gives a replay's slot to its own payload", async () => {
