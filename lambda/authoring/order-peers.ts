@@ -1,3 +1,5 @@
+import type { SourceRule } from '../core/handler/handler.ts';
+import { longestWildcard } from '../core/wildcard.ts';
 import type { Source, Sources } from './source.ts';
 
 /** The names of the sources that have a rule with `order` in this scope. */
@@ -18,14 +20,22 @@ export function scopeProblems(sources: Sources): readonly string[] {
   ];
 }
 
-/** Adds `orderPeers` to each rule whose order scope has other sources. */
+/** An inbox row has only its event's most specific type, such as `issues.opened`, whose rule may have the key `issues`. */
+function ruleOfType({ rules }: Source, type: string): SourceRule<never> | undefined {
+  const general = [...rules.keys()].find((key) => type.startsWith(`${key}.`));
+  return rules.get(rules.has(type) ? type : (general ?? longestWildcard(rules.keys(), [type]) ?? ''));
+}
+
+/** Adds `sharesHandler` to each ordered rule, and `orderPeers` if its scope has other sources. */
 export function withOrderPeers(sources: Sources): Sources {
   const link = (source: Source): Source['rules'] =>
     new Map(
       [...source.rules].map(([type, rule]) => {
-        const scope = rule.order?.scope;
+        if (rule.order === undefined) return [type, rule];
+        const { scope } = rule.order;
         const orderPeers = scope === undefined ? [] : namesIn(sources, scope).filter((name) => name !== source.name);
-        return [type, orderPeers.length === 0 ? rule : { ...rule, orderPeers }];
+        const sharesHandler = (other: string): boolean => ruleOfType(source, other)?.handle === rule.handle;
+        return [type, { ...rule, sharesHandler, ...(orderPeers.length > 0 && { orderPeers }) }];
       }),
     );
   return new Map([...sources].map(([name, source]) => [name, { ...source, rules: link(source) }]));

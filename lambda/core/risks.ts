@@ -9,12 +9,14 @@
 import { ANY_STEP } from './inbox/open-calls.ts';
 import type { Unconfirmed } from './inbox/row-notes.ts';
 
-/** A way in which running an event or message could repeat what has already happened. */
+/** A way in which running an event or message could repeat or undo what has already happened. */
 export type Risk =
   /** It is so old that the inbox may have forgotten it, or that other code may have applied it. */
   | 'age'
   /** It may be a retry of an event that is stored under another ID. */
   | 'ambiguous-id'
+  /** It has the same second as the last event of its resource, and may be the older one. */
+  | 'tie'
   /** The call of the step with this name may have acted. */
   | `call:${string}`;
 

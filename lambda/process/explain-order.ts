@@ -1,35 +1,25 @@
 /** The error of an event whose order is in doubt, and the warning for a superseded one. */
+import { ORDER_TIE } from '../core/inbox/inbox-row.ts';
 import { holderKeyOf, type SequenceConflict } from '../core/inbox/sequence.ts';
-import { compareSequences, isInSeconds, isWithinSecond } from '../core/inbox/sequence-number.ts';
 import { type FailureSummary, summarise } from '../core/outcome.ts';
 import type { Attempt } from './store.ts';
 
-const TIE =
-  "another event has the same order.sequence, a time in whole seconds, so either may be newer. If your data is current, discard this one. Otherwise set tie: 'apply', and redrive, which runs the handler again";
+const doubtError = (name: string, problem: string, { key, last }: SequenceConflict): FailureSummary =>
+  summarise(Object.assign(new Error(`${problem}. The last event is ${holderKeyOf(key, last)}`), { name, stack: '' }));
 
-const SECONDS_AFTER_MILLISECONDS =
-  'order.sequence looks like seconds, but the stored one like milliseconds, so this event would be skipped although it is not older. Multiply the seconds by 1000, and redrive, which runs the handler again';
+export const tieError = (conflict: SequenceConflict): FailureSummary =>
+  doubtError(
+    ORDER_TIE,
+    "it has the same second as the last event, so either may be newer. If your data has the provider's current state, discard it. Otherwise run dlq redrive --id ID --process-ambiguous. To end ties, use a finer time or serialize",
+    conflict,
+  );
 
-const SAME_SECOND =
-  'order.sequence looks like seconds, and the stored one like milliseconds within that second, so either may be newer. If your data is current, discard this. Otherwise multiply by 1000, add 999 for this event, and redrive';
-
-const MILLISECONDS_AFTER_SECONDS =
-  'order.sequence looks like milliseconds, but the stored one like seconds, so this event would be applied although it is not newer. Return milliseconds from every rule, and discard this event, which a redrive would park again';
-
-const WITHIN_STORED_SECOND =
-  "order.sequence looks like milliseconds, and the stored one like that second, so either may be newer. If your data is current, discard this. Otherwise set tie: 'apply', and redrive, which runs the handler again";
-
-/** Builds the error with which an event in doubt is parked. */
-export function explainDoubt({ key, sequence, last }: SequenceConflict): FailureSummary {
-  const ofSeconds = isWithinSecond(last.sequence, sequence) ? SAME_SECOND : SECONDS_AFTER_MILLISECONDS;
-  const ofMilliseconds = isWithinSecond(sequence, last.sequence) ? WITHIN_STORED_SECOND : MILLISECONDS_AFTER_SECONDS;
-  const [name, problem] =
-    compareSequences(sequence, last.sequence) === 0
-      ? ['OrderTie', TIE]
-      : ['MixedUnits', isInSeconds(sequence) ? ofSeconds : ofMilliseconds];
-  const message = `${problem}. The last event is ${holderKeyOf(key, last)}`;
-  return summarise(Object.assign(new Error(message), { name, stack: '' }));
-}
+export const mixedUnitsError = (conflict: SequenceConflict): FailureSummary =>
+  doubtError(
+    'MixedUnits',
+    'order.sequence and the stored one look like seconds and milliseconds. Return milliseconds from every rule, deploy and redrive. If this error then returns, this event is the older one, so discard it',
+    conflict,
+  );
 
 /** Warns if the event lost to another type, whose handler may write different fields. */
 export async function warnIfSuspect({ deps, claim }: Attempt, [first]: readonly SequenceConflict[]): Promise<void> {

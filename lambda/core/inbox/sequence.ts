@@ -80,14 +80,17 @@ export function judgeSequence(
     return order.tie === 'park' ? 'tie' : 'stale';
   };
   const found = compare(order.sequence, stored.sequence);
-  if (isWithinSecond(stored.sequence, order.sequence) && order.tie !== 'drop' && stored.holder !== holder)
-    return 'mixed-units';
+  const inOneUnit = (sequence: string, last: string) => {
+    const converted = compare(sequence, last);
+    return converted === found || converted === 'tie' ? converted : 'mixed-units';
+  };
+  if (isWithinSecond(stored.sequence, order.sequence) && order.tie !== 'drop' && stored.holder !== holder) return 'tie';
   if (isWithinSecond(order.sequence, stored.sequence) && order.tie !== 'apply' && stored.holder !== holder)
-    return 'mixed-units';
+    return 'tie';
   if (isInSeconds(order.sequence) && isInMilliseconds(stored.sequence))
-    return compare(`${order.sequence}000`, stored.sequence) === found ? found : 'mixed-units';
+    return inOneUnit(`${order.sequence}000`, stored.sequence);
   if (isInMilliseconds(order.sequence) && isInSeconds(stored.sequence) && stored.holder !== holder)
-    return compare(order.sequence, `${stored.sequence}000`) === found ? found : 'mixed-units';
+    return inOneUnit(order.sequence, `${stored.sequence}000`);
   return found;
 }
 

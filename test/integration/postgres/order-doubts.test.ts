@@ -57,9 +57,9 @@ describeStores({
       [MS, SECONDS, 'drop', 'superseded'],
       [MS, SECONDS - 1, undefined, 'superseded'],
       [SECONDS, MS - 1, 'apply', 'MixedUnits'],
-      [SECONDS, MS, undefined, 'MixedUnits'],
+      [SECONDS, MS, undefined, 'OrderTie'],
       [SECONDS, MS, 'apply', 'processed'],
-      [SECONDS, MS + 1, undefined, 'MixedUnits'],
+      [SECONDS, MS + 1, undefined, 'OrderTie'],
       [SECONDS, MS + 1, 'apply', 'processed'],
       [SECONDS, MS + 1000, undefined, 'processed'],
       [7, MS, undefined, 'processed'],
@@ -70,6 +70,15 @@ describeStores({
     for (const id of ['first', 'second']) await f.send({ handle, order: orderWith() }, { id, sequence: SECONDS });
 
     const outcome = await send(f, { handle, order: orderWith({ tie: 'apply' }) }, { id: 'second', sequence: SECONDS });
+
+    expect([outcome, await f.balance()]).toEqual(['processed', 20]);
+  },
+
+  async 'applies a parked tie that an operator has accepted'(f) {
+    const rule = { handle: f.handler(credit), order: orderWith() };
+    for (const id of ['first', 'second']) await f.send(rule, { id, sequence: SECONDS });
+
+    const outcome = await send(f, rule, { id: 'second', sequence: MS + 500, accepted: ['tie'] });
 
     expect([outcome, await f.balance()]).toEqual(['processed', 20]);
   },

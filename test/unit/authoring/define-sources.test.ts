@@ -198,7 +198,7 @@ describe('defineSources', () => {
   ])('accepts a rule with %s', (_case, rule) => {
     const defined = define('s', { ...source, on: { a: { handle: handler, ...rule } } });
 
-    expect(defined.get('s')?.rules.get('a')).toEqual({ name: 'a', handle: handler, hasUniqueIds: true, ...rule });
+    expect(defined.get('s')?.rules.get('a')).toMatchObject({ name: 'a', handle: handler, hasUniqueIds: true, ...rule });
   });
 
   it('preserves the types of inline and separately declared handlers', () => {

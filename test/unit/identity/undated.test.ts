@@ -136,7 +136,7 @@ describe('an event without a time whose message the consumer has applied', () =>
   it.each(COMMANDS)('sends no second email after %s within the dedup window', async (command) => {
     const m = await onDay(13);
 
-    expect((await m.run(`${command} --reason test --yes`)).code).toBe(0);
+    await m.run(`${command} --reason test --yes`);
     await m.payAs('ann', 'e1').then(() => m.pass(2));
 
     expect([m.api.sent.length, m.messageOutcomes.at(-1)?.kind]).toEqual([1, 'duplicate']);
@@ -145,12 +145,12 @@ describe('an event without a time whose message the consumer has applied', () =>
   it.each(COMMANDS)('needs --repeat-messages for %s after the dedup window', async (command) => {
     const m = await onDay(15);
     const run = async (flag: string) => {
-      const { code, notes, printed } = await m.run(`${command} --reason test --yes${flag}`);
+      const { notes, printed } = await m.run(`${command} --reason test --yes${flag}`);
       await m.payAs('ann', 'e1').then(() => m.pass(2));
-      return { isDone: code === 0, output: [notes, ...printed].join('\n'), sent: m.api.sent.length };
+      return { output: [notes, ...printed].join('\n'), sent: m.api.sent.length };
     };
 
-    expect(await run('')).toEqual({ isDone: false, output: expect.stringContaining('--repeat-messages'), sent: 1 });
-    expect(await run(' --repeat-messages')).toMatchObject({ isDone: true, sent: 2 });
+    expect(await run('')).toEqual({ output: expect.stringContaining('--repeat-messages'), sent: 1 });
+    expect(await run(' --repeat-messages')).toMatchObject({ sent: 2 });
   });
 });

@@ -33,33 +33,20 @@ it.each([TEXT, '2026-11-30T10:00:00.000123Z'])('a newer time in seconds is parke
   expect(await sendBoth(first, SECONDS + 60)).toEqual({ outcome: 'parked', warnings: [] });
 });
 
-it('a time in seconds is parked after one in milliseconds within that second, and the advice applies it', async () => {
+it.each([
+  [SECONDS * 1000 + 123, SECONDS],
+  [SECONDS, SECONDS * 1000 + 100],
+  [SECONDS * 1000, SECONDS],
+  [SECONDS, SECONDS * 1000],
+])('after %i, the time %i is a tie, and the advice applies it', async (first, second) => {
   const h = await aLedger({ isOff: true });
   h.release('mixed', { on: { paid: orderedBy(1, credit(1)) } });
-  for (const [id, at] of Object.entries({ first: SECONDS * 1000 + 123, older: SECONDS - 1, second: SECONDS }))
+  for (const [id, at] of Object.entries({ first, older: SECONDS - 1, second }))
     await h.deliver(id, 'paid', { at }, 'ledger');
-  const message = expect.stringMatching(/either may be newer.*add 999.* ledger#first$/);
-  expect(await h.json('inbox list')).toMatchObject([{ eventId: 'second', lastError: { name: 'MixedUnits', message } }]);
-  const order = { resource: () => 'repository', sequence: () => SECONDS * 1000 + 999 };
-  h.release('fixed', { on: { paid: { order, handle: credit(1) } } });
+  const message = expect.stringMatching(/either may be newer.*--process-ambiguous.* ledger#first$/);
+  expect(await h.json('inbox list')).toMatchObject([{ eventId: 'second', lastError: { name: 'OrderTie', message } }]);
 
-  await h.run('dlq redrive --all --yes');
-  await h.workAll();
-
-  expect(await h.balances()).toEqual({ first: 1, second: 1 });
-});
-
-it('a time in milliseconds is parked after one in seconds that contains it, and the advice applies it', async () => {
-  const h = await aLedger({ isOff: true });
-  const rule = orderedBy(1, credit(1));
-  h.release('mixed', { on: { paid: rule } });
-  await h.deliver('first', 'paid', { at: SECONDS }, 'ledger');
-  await h.deliver('second', 'paid', { at: SECONDS * 1000 + 100 }, 'ledger');
-  const message = expect.stringMatching(/either may be newer.*tie: 'apply'.* ledger#first$/);
-  expect(await h.json('inbox list')).toMatchObject([{ eventId: 'second', lastError: { name: 'MixedUnits', message } }]);
-  h.release('fixed', { on: { paid: { ...rule, order: { ...Object(rule.order), tie: 'apply' } } } });
-
-  await h.run('dlq redrive --all --yes');
+  await h.run('dlq redrive --id second --process-ambiguous --yes');
   await h.workAll();
 
   expect(await h.balances()).toEqual({ first: 1, second: 1 });
@@ -80,7 +67,7 @@ it('after the advised change, a redrive applies the newer event, and the older o
   h.release('mixed', { on: { paid: orderedBy(1, credit(1)) } });
   for (const [id, at] of Object.entries({ text: TEXT, older: SECONDS - 60, newer: SECONDS + 60 }))
     await h.deliver(id, 'paid', { at }, 'ledger');
-  const message = expect.stringMatching(/Multiply the seconds by 1000, and redrive.* ledger#text$/);
+  const message = expect.stringMatching(/Return milliseconds from every rule, deploy and redrive.* ledger#text$/);
   expect(await h.json('inbox list')).toMatchObject([{ eventId: 'newer', lastError: { name: 'MixedUnits', message } }]);
   h.release('fixed', { on: { paid: orderedBy(1000, credit(1)) } });
 

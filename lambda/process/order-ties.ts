@@ -1,0 +1,41 @@
+/** Ends the tie of two events whose sequences are in one second, so that either may be newer. */
+import type { EventOrder } from '../core/inbox/order.ts';
+import { holderKeyOf, type SequenceConflict } from '../core/inbox/sequence.ts';
+import { isInMilliseconds, isInSeconds } from '../core/inbox/sequence-number.ts';
+import { isAccepted } from '../core/risks.ts';
+import { seconds } from '../core/time.ts';
+import { hasSameBytes } from '../identity/same-payload.ts';
+import { retryWrite } from './retry-write.ts';
+import type { Attempt } from './store.ts';
+
+/** Whether the same handler has applied the same payload, so that it does not matter which event is newer. */
+export async function repeatsHolders(
+  { deps, rule, claim: { event }, invocation }: Attempt,
+  conflicts: readonly SequenceConflict[],
+): Promise<boolean> {
+  for (const { key, last } of conflicts) {
+    const row = await retryWrite(deps, invocation, () => deps.inbox.read(holderKeyOf(key, last)));
+    if (row?.status !== 'processed' || row.source !== event.source || rule.sharesHandler?.(row.type) !== true)
+      return false;
+    // The entries of a batch share its body, so an entry needs its own hash.
+    if ((event.itemIndex !== undefined && row.entryHash === undefined) || !hasSameBytes(event, row)) return false;
+  }
+  return true;
+}
+
+/** A time that differs by more is no finer form of the same one. The rule then reads another field, and is followed. */
+const SAME_CHANGE = seconds(60);
+
+const toMs = (sequence: string): number =>
+  isInSeconds(sequence) ? Number(sequence) * 1000 : isInMilliseconds(sequence) ? Number(sequence) : Number.NaN;
+
+/**
+ * The position of an event that may have been parked as a tie. It keeps the sequence with which it tied, because a finer time
+ * for this event says nothing about the stored one. It wins the tie if an operator has accepted that.
+ */
+export function positionAfterTie({ rule, claim, context }: Attempt, order: EventOrder): EventOrder {
+  const { tiedAt } = claim.notes;
+  const isKept = tiedAt !== undefined && Math.abs(toMs(order.sequence) - toMs(tiedAt)) <= SAME_CHANGE;
+  const position = isKept ? { ...order, sequence: tiedAt, tie: rule.order?.tie ?? ('park' as const) } : order;
+  return isAccepted('tie', context.accepted) ? { ...position, tie: 'apply' } : position;
+}
