@@ -11,6 +11,7 @@ import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { Risk } from '../../lambda/core/risks.ts';
 import { hasTypeOf } from '../../lambda/identity/shared-id.ts';
+import { isFromExpiredBatch } from '../../lambda/work/split-batch.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -40,31 +41,40 @@ interface ParkedEvent {
   readonly rowKey: string;
   /** The result of `findParkedRisks`. */
   readonly risks: readonly Risk[];
+  /** Whether it was parked as an `OrderTie`, now or earlier. */
+  readonly hasTied: boolean;
 }
 
 export async function judgeEvent(
   deps: JudgeDeps,
-  { envelope, rowKey, risks: parked }: ParkedEvent,
+  { envelope, rowKey, risks: parked, hasTied }: ParkedEvent,
   options: RedriveOverrides & Pick<DlqChoice, 'id' | 'keys'>,
   { readWindows, isFirstUnsettled, mayDropRetries }: RunChecks,
-): Promise<RedriveVerdict | { readonly kind: 'before-cutover' | 'first-unsettled' | 'retry-of-first' }> {
+): Promise<
+  RedriveVerdict | { readonly kind: 'before-cutover' | 'expired-batch' | 'first-unsettled' | 'retry-of-first' }
+> {
   const isRetry = await isRetryOfFirst(deps, envelope);
   // A refusal needs no further read. The age is judged below, because a corrected `parkBefore` can lift it.
   const others = parked.filter((risk) => risk !== 'age' && !(isRetry && risk === 'ambiguous-id'));
   const early = redriveVerdict(others, options);
   if (early.kind !== 'send') return early;
 
+  const isNamed = options.id !== undefined || options.keys?.size === 1;
   // Other code has probably applied some of the events from before `parkBefore`, so each needs its own decision.
-  const isDecided = options.processExpired === true && (options.id !== undefined || options.keys?.size === 1);
+  const isDecided = options.processExpired === true && isNamed;
   const needsCorrectedTime = isParkedForCutover(envelope) && !isDecided;
   if (needsCorrectedTime && (await sideOfCutover(deps, envelope)) !== 'after') return { kind: 'before-cutover' };
+  // The same holds for the entries of an expired batch, most of which were applied when it arrived.
+  if (isFromExpiredBatch(envelope.wait ?? {}) && !isDecided) return { kind: 'expired-batch' };
   const isOld =
     (parked.includes('age') && !needsCorrectedTime) ||
     (await mayBeUnknownToInbox(deps, envelope, rowKey, readWindows)) ||
     (options.processExpired === true && (await isRepairOfForgottenEvent(deps, envelope)));
   // The row of the first event with a shared ID may have expired too, and the worker would then see no doubt.
   const doubt: readonly Risk[] = isOld && envelope.sharedId !== undefined && !isRetry ? ['ambiguous-id'] : [];
-  const risks: readonly Risk[] = isOld ? [...doubt, ...others, 'age'] : others;
+  // Only one event of a tie is the newest, so each needs its own decision. Without one, the worker follows the rule.
+  const tie: readonly Risk[] = hasTied && isNamed && options.processAmbiguous === true ? ['tie'] : [];
+  const risks: readonly Risk[] = [...doubt, ...others, ...tie, ...(isOld ? (['age'] as const) : [])];
 
   const verdict = redriveVerdict(risks, options);
   if (verdict.kind !== 'send') return verdict;

@@ -2,7 +2,9 @@ import type { LoadRuleKeys } from '../adapters/dynamodb/key-record.ts';
 import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
+import { BEFORE_CUTOVER } from '../core/inbox/cutover.ts';
 import { type DedupWindow, mayBeForgotten, type ReadWindows } from '../core/inbox/dedup-window.ts';
+import type { FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { Clock, Telemetry } from '../core/ports.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { type WaitState, withParked } from '../core/queue/wait-state.ts';
@@ -27,12 +29,26 @@ export interface SplitBatchDeps {
 
 const EXPIRED_BATCH = {
   reason: 'expired',
-  lastError: { name: 'ExpiredBatch', message: 'the batch was redriven after the dedup window' },
+  lastError: {
+    name: 'ExpiredBatch',
+    message:
+      'its batch was redriven after the dedup window, and this entry may have been applied when the batch arrived. If your data has it, discard it. Otherwise run dlq redrive --id ID --process-expired',
+  },
 } as const;
 
 /** Whether the entry comes from a batch redriven so late that its applied entries may have no inbox rows left. */
 export const isFromExpiredBatch = ({ parked }: WaitState): boolean =>
   parked?.reason === EXPIRED_BATCH.reason && parked.lastError?.name === EXPIRED_BATCH.lastError.name;
+
+/** The error for the dead letter. An entry keeps its batch's, so that no redrive of all expired events applies it. */
+export const errorOfEntry = (
+  wait: WaitState,
+  reason: ParkReason,
+  error: FailureSummary | undefined,
+): FailureSummary | undefined =>
+  reason === 'expired' && isFromExpiredBatch(wait) && error?.name !== BEFORE_CUTOVER.name
+    ? EXPIRED_BATCH.lastError
+    : error;
 
 /**
  * Splits a batch that was queued as one message, and queues each event separately. A batch is queued that way if it was

@@ -219,7 +219,7 @@ describe('dlq discard', () => {
 
     const { code, notes } = await stack.run(DISCARD);
 
-    expect([code, await stack.row('e1'), stack.parked()]).toEqual([0, row, []]);
+    expect([code, await stack.row('e1'), stack.parked()]).toEqual([2, row, []]);
     expect(notes).toContain('app e1 had already finished');
   });
 

@@ -1,0 +1,84 @@
+/** A command that selects many items must not take one decision for all of them, or misreport what it did. */
+import { describe, expect, it } from 'vitest';
+import { hours, toIso } from '../../../../lambda/core/time.ts';
+import { type Handler, Permanent } from '../../../../lambda/oncehook.ts';
+import { SHOP } from '../../../support/flows/a-receiver.ts';
+import { DATED } from '../../../support/history/a-shared-id.ts';
+import { count, oneSource } from '../../../support/releases/one-source.ts';
+
+describe('with two emails and a payout whose calls may have acted', () => {
+  async function afterOutage(wait: (h: Awaited<ReturnType<typeof oneSource>>) => Promise<unknown>) {
+    const calls: string[] = [];
+    const api = { isDown: true };
+    const handle: Handler = async ({ type }, work) =>
+      work.step('call', async (_key) => void (api.isDown ? await Promise.reject(new Error('504')) : calls.push(type)));
+    const h = await oneSource((r) => ({ provider: r.hmac(SHOP), on: { '*': handle } }));
+    await h.send(h.current, ...['email', 'email', 'payout'].map((type, id) => ({ body: { id, type } })));
+    await wait(h);
+    api.isDown = false;
+    return { ...h, calls };
+  }
+
+  it.each([
+    [
+      'are parked as unconfirmed',
+      (h: Awaited<ReturnType<typeof oneSource>>) => Promise.resolve(h.clock.advance(hours(24))).then(h.current.work),
+    ],
+    ['have grown old while parked', (h: Awaited<ReturnType<typeof oneSource>>) => h.current.pass(hours(24))],
+  ])('--all --process-unconfirmed is refused if they %s, and --type repeats only the emails', async (_name, wait) => {
+    const h = await afterOutage(wait);
+    const redrive = 'dlq redrive --all --process-unconfirmed --yes';
+
+    const { code, notes } = await h.run(redrive);
+    await h.result();
+    expect([code, notes, h.calls]).toEqual([1, expect.stringMatching(/email \(2\).*payout \(1\).*--type/s), []]);
+
+    expect((await h.run(`${redrive} --type email`)).code).toBe(0);
+    await h.result();
+    expect(h.calls).toEqual(['email', 'email']);
+
+    expect((await h.run(redrive)).code).toBe(0);
+    await h.result();
+    expect(h.calls).toEqual(['email', 'email', 'payout']);
+  });
+});
+
+it('a discard lists the events that a redrive has applied meanwhile as applied', async () => {
+  const api = { isBroken: true };
+  const handle: Handler = (event, work) => (api.isBroken ? Promise.reject(new Permanent('no')) : count(event, work));
+  const h = await oneSource((r) => ({ provider: r.hmac(SHOP), on: { '*': handle } }));
+  await h.send(h.current, ...[1, 2].map((id) => ({ body: { id, type: 'paid' } })));
+  api.isBroken = false;
+  const operator = h.operate();
+  const ask = () =>
+    h
+      .run('dlq redrive --id 1')
+      .then(h.current.work)
+      .then(() => 'y');
+  Object.assign(operator.context.terminal, { isInteractive: true, ask });
+
+  const code = await operator.run(...'dlq discard --all --reason test'.split(' '));
+
+  expect([code, operator.noted.join('\n')]).toEqual([2, expect.stringContaining('1 discarded, 1 already applied')]);
+  expect(operator.printed.toSorted()).toEqual([
+    expect.stringMatching(/^shop +1 +already applied/),
+    expect.stringMatching(/^shop +2 +discarded/),
+  ]);
+});
+
+it('repeating --all --process-expired applies no entry of an expired batch twice', async () => {
+  const h = await oneSource((r) => ({ provider: r.hmac({ ...DATED, batch: '$' }) }));
+  const at = toIso(h.clock.now());
+  await h.send(h.current, { body: [{ id: 'e1', type: 'paid', at }, 'unusable'] });
+  await h.result();
+  await h.passDays(20);
+  const redrive = async (selection: string) => {
+    const { code, printed } = await h.run(`dlq redrive ${selection} --process-expired --yes`);
+    return { code, printed: printed.join('\n'), applied: (await h.result()).applied };
+  };
+
+  await redrive('--all');
+
+  expect(await redrive('--all')).toEqual({ code: 2, printed: expect.stringContaining('expired batch'), applied: 1 });
+  expect(await redrive('--id e1')).toMatchObject({ code: 0, applied: 2 });
+});
