@@ -212,6 +212,14 @@ describeStores({
     expect(await f.balance()).toBe(20);
   },
 
+  async 'skips a late twin of a name that prepare gives with forever'(f) {
+    const welcome = f.handler(credit, async (_event, work) => work.alsoOnce('welcome', undefined, { forever: true }));
+    await f.send(welcome);
+    f.clock.advance(days(15));
+
+    expect([(await f.send(welcome, { id: 'late' })).kind, await f.balance()]).toEqual(['duplicate', 10]);
+  },
+
   async 'parks a late twin before its step, although PostgreSQL has pruned the name'(f) {
     await f.send(named(f));
     f.clock.advance(days(15));

@@ -56,12 +56,13 @@ it.each(['events show', 'inbox show'])('the commands that %s advises reach the s
 });
 
 it.each([
-  ['discards it', ['to discard'], { first: 500 }],
-  ['clears the name and redrives it', ['clear one', 'to redrive'], { first: 500, late: 500 }],
-])('a twin on day 15 stays parked until the operator %s with the printed commands', async (_, labels, balances) => {
+  ['discards it', 'to discard', { first: 500 }],
+  ['adds its own ID to the name and redrives it', 'to redrive', { first: 500, late: 500 }],
+])('a twin on day 15 stays parked until the operator %s with the printed commands', async (_, label, balances) => {
   const h = await aLedger();
+  let name = 'paid:1001';
   const paid: Handler = async (event, work) => {
-    work.alsoOnce('paid:1001');
+    work.alsoOnce(name);
     await credit(500)(event, work);
   };
   h.release('named', { on: { paid } });
@@ -73,12 +74,9 @@ it.each([
   expect(await h.balances()).toEqual({ first: 500 });
 
   const shown = (await h.run('events show late')).printed.join('\n');
-  const follow = (label: string) => {
-    const command = new RegExp(`${label} +npx oncehook (.*)`).exec(shown)?.[1] ?? expect.fail(shown);
-    return h.run(`${command.replace('NAME', 'paid:1001').replaceAll("'", '')} --yes`);
-  };
-  expect((await follow('list names')).printed.join()).toContain('paid:1001');
-  for (const label of labels) expect(await follow(label)).toMatchObject({ code: 0 });
+  const command = new RegExp(`${label} +npx oncehook (.*)`).exec(shown)?.[1] ?? expect.fail(shown);
+  name = 'paid:1001:late';
+  expect(await h.run(`${command.replaceAll("'", '')} --yes`)).toMatchObject({ code: 0 });
   await h.workAll();
 
   expect([await h.balances(), await h.json('dlq list')]).toEqual([balances, []]);

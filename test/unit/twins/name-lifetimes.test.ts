@@ -1,12 +1,15 @@
 /** Release 0.23.1 gave an `alsoOnce` name a TTL, and later ones do not. The previous release runs during a deployment. */
-import { expect, it } from 'vitest';
+
+import { describe, expect, it } from 'vitest';
 import { createInboxStore } from '../../../lambda/adapters/dynamodb/inbox-store.ts';
-import { days } from '../../../lambda/core/time.ts';
-import type { Handler } from '../../../lambda/oncehook.ts';
+import { days, toIso } from '../../../lambda/core/time.ts';
+import type { Handler, Work } from '../../../lambda/oncehook.ts';
+import { attempt } from '../../../lambda/testing.ts';
 import { TABLES } from '../../support/config.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { credit } from '../../support/history/a-bad-release.ts';
-import { twoReleases } from '../../support/releases/two-releases.ts';
+import { DATED } from '../../support/history/a-shared-id.ts';
+import { type Application, CURRENT, twoReleases } from '../../support/releases/two-releases.ts';
 
 const NAME = 'also:#paid:1001';
 
@@ -59,4 +62,73 @@ it('keeping a name that TTL has just deleted creates no partial row', async () =
   await inbox.keepName(deleted);
 
   expect(await inbox.read(deleted.key)).toBeUndefined();
+});
+
+describe('with a name that three later events give again after the dedup window', () => {
+  type Naming = (work: Work, id: string) => void;
+
+  async function afterRenewals(release: 'previous' | 'current' = 'current') {
+    const sourcesOf =
+      (name: Naming): NonNullable<Application['sources']> =>
+      ({ defineSources, hmac }) => {
+        const handle: Handler = async (event, work) => {
+          name(work, event.id);
+          await credit(1)(event, work);
+        };
+        return defineSources({ ledger: { provider: hmac(DATED), on: { paid: handle } } });
+      };
+    const h = await twoReleases({ sources: sourcesOf((work) => work.alsoOnce('plan:1')) });
+    const send = (on: typeof h.current, id: string) =>
+      on.deliver('ledger', { id, type: 'paid', at: toIso(h.clock.now()) });
+    await send(h[release], 'first');
+    await h.passDays(15);
+    for (const id of ['r1', 'r2', 'r3']) await send(h[release], id);
+    const parked = async () => (await h.json('dlq list')).map(({ lastError }) => lastError);
+    expect(await parked()).toMatchObject(Array(3).fill({ name: 'LateTwin' }));
+    return { ...h, send, parked, naming: (name: Naming) => h.on(CURRENT, { sources: sourcesOf(name) }) };
+  }
+
+  it('the error names forever and the own ID, and not inbox clear', async () => {
+    const [{ message }] = await (await afterRenewals()).parked();
+
+    expect(message).toMatch(/forever: true.*own ID.* ledger#first$/);
+    expect(message).not.toContain('clear');
+  });
+
+  it.each(['previous', 'current'] as const)(
+    'none that the %s release parked is skipped after a clear',
+    async (release) => {
+      const h = await afterRenewals(release);
+
+      await h.run('inbox clear also: plan:1 --reason renewal --yes');
+      await h.run('dlq redrive --all --yes').then(h.current.work);
+      expect([Object.keys(await h.balances()).length, await h.parked()]).toMatchObject([
+        2,
+        Array(2).fill({ name: 'LateTwin' }),
+      ]);
+
+      const fixed = h.naming((work, id) => work.alsoOnce(`plan:1:${id}`));
+      await h.run('dlq redrive --all --yes').then(fixed.work);
+      expect([await h.balances(), await h.parked()]).toEqual([{ first: 1, r1: 1, r2: 1, r3: 1 }, []]);
+    },
+  );
+
+  it("forever skips them, later twins and the holder's own resend", async () => {
+    const h = await afterRenewals();
+    const fixed = h.naming((work) => work.alsoOnce('plan:1', undefined, { forever: true }));
+
+    await h.run('dlq redrive --all --yes').then(fixed.work);
+    for (const id of ['r4', 'first']) await h.send(fixed, id);
+
+    expect([await h.balances(), await h.parked()]).toEqual([{ first: 1 }, []]);
+  });
+});
+
+it.each([
+  ['a fact that is named forever', (work: Work) => work.alsoOnce('a', { forever: true }), 'third argument'],
+  ['a misspelled option', (work: Work) => work.alsoOnce('a', undefined, { forver: true } as never), 'only option'],
+])('%s is refused', async (_name, call, advice) => {
+  const { outcome, error } = await attempt(async (_event, work) => call(work), { body: {} });
+
+  expect([outcome, String(error)]).toEqual(['permanent', expect.stringContaining(advice)]);
 });

@@ -65,7 +65,8 @@ export async function applyInTransaction(
       ignoreWarnings: attempt.rule.ignoreWarnings,
     });
     applying = unit;
-    if (phase.name !== undefined) unit.work.alsoOnce(phase.name, phase.unit.facts);
+    if (phase.name !== undefined)
+      unit.work.alsoOnce(phase.name, phase.unit.facts, { forever: preparedName?.isForever });
     if (phase.hasStartedStep) unit.calls.noteStepStart();
     const returned = await runHandler(
       async (tx) => {

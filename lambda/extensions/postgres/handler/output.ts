@@ -16,7 +16,7 @@ export function encodeOutput({ result, messages, alsoOnce, applied }: Output, wa
     throw invalidWork(`work.emit: the messages total ${bytes} bytes; the limit per event is ${MAX_MESSAGES_BYTES}`);
   }
   // PostgreSQL has already decided that the name is this event's.
-  const name = alsoOnce && { ...alsoOnce, isGuess: undefined };
+  const name = alsoOnce && { ...alsoOnce, isGuess: undefined, isForever: undefined };
   const stored = {
     result,
     messages,

@@ -71,11 +71,19 @@ export async function runHandler(
       name = given;
     });
     const result = await phases.prepare?.(input, work);
-    return { input, result, name, facts: unit.facts, hasStartedStep: unit.calls.hasStartedStep() };
+    return {
+      input,
+      result,
+      name,
+      facts: unit.facts,
+      forever: unit.alsoOnce?.isForever,
+      hasStartedStep: unit.calls.hasStartedStep(),
+    };
   };
   const runPhases = async (fresh: object): Promise<void> => {
-    const { input, result, name, facts, hasStartedStep } = attempt.previous?.prepared ?? (await prepare(fresh));
-    if (name !== undefined) unit.work.alsoOnce(name, facts);
+    const { input, result, name, facts, forever, hasStartedStep } =
+      attempt.previous?.prepared ?? (await prepare(fresh));
+    if (name !== undefined) unit.work.alsoOnce(name, facts, { forever });
     const [running] = await unit.close();
     if (running !== undefined) throw invalidWork(`step ${running} was still running when prepare returned; await it`);
     if (seen.checkError !== undefined || seen.verdict !== undefined || steps.hasLostClaim()) return;
@@ -91,7 +99,7 @@ export async function runHandler(
     // Copy the arguments of `apply` for a rerun, because `apply` may modify them. If they cannot be copied, a rerun
     // starts from `prepare`.
     const prepared =
-      phases.prepare === undefined ? undefined : snapshot({ input, result, name, facts, hasStartedStep });
+      phases.prepare === undefined ? undefined : snapshot({ input, result, name, facts, forever, hasStartedStep });
     const run = async (work: SqlWork<unknown>) => {
       const returned = await phases.apply(input, work, result);
       await invocation.checkpoint?.('before-commit', claim.event, { inTransaction: true });

@@ -1,4 +1,4 @@
-import type { Facts } from '../../../core/handler/handler.ts';
+import type { Work } from '../../../core/handler/handler.ts';
 import { VERBATIM } from '../../../core/handler/verbatim.ts';
 import type { UnitOfWork } from '../../../process/handler/unit-of-work.ts';
 import type { CallWatch } from '../../../process/handler/watch-calls.ts';
@@ -46,8 +46,8 @@ export const buildSqlWork = (unit: UnitOfWork, tx: unknown, isConsumer: boolean)
 export const buildPrepareWork = (unit: UnitOfWork, onName: (name: string) => void): PrepareWork =>
   buildWork(unit, {
     step: unit.work.step,
-    alsoOnce(name: string, facts?: Facts) {
-      unit.work.alsoOnce(name, facts);
-      onName(name);
+    alsoOnce(...given: Parameters<Work['alsoOnce']>) {
+      unit.work.alsoOnce(...given);
+      onName(given[0]);
     },
   });
