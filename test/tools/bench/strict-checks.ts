@@ -10,8 +10,8 @@ const namesOf = (bytes: number): readonly string[] =>
   Array.from({ length: bytes / 64 }, (_, n) => `Ann Null ${n} `.padEnd(61, 'x'));
 
 const BODIES: Readonly<Record<string, (bytes: number) => unknown>> = {
-  'many names': namesOf,
-  'one text': (bytes) => namesOf(bytes).join(' - '),
+  'many names': (bytes) => [...namesOf(bytes), 'null'],
+  'one text': (bytes) => [namesOf(bytes).join(' - '), 'null'],
   'embedded JSON': (bytes) => ({ name: 'null', metadata: JSON.stringify(Array(Math.floor(bytes / 5)).fill(null)) }),
 };
 
