@@ -1,12 +1,8 @@
 /**
- * `npm run bench`: prints one table that compares Oncehook's overhead with its alternatives. Each alternative ("side")
- * is a complete function in its own process, and the sides take turns. `-- --seconds N` limits the duration of each
- * measurement. `--baseline DIR` adds CPU ratios to another checkout, such as the last release, with its dependencies
- * installed. `--cpu` stops after the response times, and the CPU time of single events and cold starts.
- * It exits with 1 if a deterministic result misses its budget.
+ * Prints one table that compares Oncehook's overhead with its alternatives. Each alternative ("side") is a complete
+ * function in its own process, and the sides take turns. `main.ts` describes the flags.
  */
 
-import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -155,25 +151,3 @@ timedRow('failed attempts', '0', `${guarded.failedAttempts} (hand-written: ${con
 for (const each of await measurePostgres(limitMs)) ownRow(each);
 
 await finishTable();
-
-/** Runs a benchmark that needs its own process. If it fails, the others still run. */
-function runAlone(...args: readonly string[]): void {
-  if (spawnSync(process.execPath, args, { stdio: 'inherit' }).status !== 0) process.exitCode = 1;
-}
-
-// Each of these benchmarks prints its own table.
-await import('./contention.ts');
-runAlone(join(import.meta.dirname, 'busy-items/main.ts'));
-await import('./strict-checks.ts');
-runAlone(join(import.meta.dirname, 'route.ts'));
-runAlone(join(import.meta.dirname, 'probes.ts'));
-runAlone('--expose-gc', join(import.meta.dirname, 'tenant-names.ts'));
-const comparison = values.baseline === undefined ? [] : ['--baseline', values.baseline];
-runAlone(join(import.meta.dirname, 'flow/main.ts'), ...comparison);
-await import('./history/main.ts');
-await import('./history/retry.ts');
-await import('./history/corrections.ts');
-await import('./history/incidents.ts');
-await import('./history/payload-search.ts');
-runAlone('--expose-gc', join(import.meta.dirname, 'history/selection.ts'));
-await import('./sizes.ts');
