@@ -22,7 +22,11 @@ async function aShop() {
   const shopWith = (on: Record<string, Handler>) => defineSources({ shop: { provider, on } });
   const h = await createTestSystem({ sources: shopWith({ paid }) });
   const at = h.clock.now();
-  const send = (more: object = {}) => h.deliver('e1', 'paid', { at, email: 'ann@example.com', ...more });
+  /** Each delivery reaches a new instance, because one that has seen the event writes no early record. */
+  function send(more: object = {}) {
+    h.setRelease(undefined);
+    return h.deliver('e1', 'paid', { at, email: 'ann@example.com', ...more });
+  }
   const sentSince = (start: number) =>
     h.stage.calls
       .slice(start)

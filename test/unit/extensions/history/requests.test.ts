@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { toIso } from '../../../../lambda/core/time.ts';
 import { newRecord } from '../../../../lambda/extensions/history/records/history-record.ts';
+import { defineSources, hmac } from '../../../../lambda/oncehook.ts';
+import { DATED } from '../../../support/history/a-shared-id.ts';
 import { createTestSystem, HISTORY_QUEUE, isHistoryCall } from '../../../support/history/test-system.ts';
 
 async function aQueuedSource() {
@@ -27,6 +30,25 @@ it('a receiver with history opens a connection for each of the two first writes 
   await h.makeReady();
 
   expect(h.stage.calls.slice(start).map(({ name }) => name)).toEqual(['GetItemCommand', 'GetItemCommand']);
+});
+
+it('a recent duplicate writes no history on the instance that has seen it, until 1,000 other keys have followed', async () => {
+  const h = await createTestSystem();
+  h.deploySources(defineSources({ shop: { provider: hmac(DATED), on: { paid: async () => {} } } }));
+  const at = toIso(h.clock.now());
+  const deliver = (id: string) => h.sendSigned('shop', { body: JSON.stringify({ id, type: 'paid', at }) });
+  async function requestsOfDuplicate(): Promise<readonly string[]> {
+    const before = h.stage.calls.length;
+    await deliver('first');
+    return h.stage.calls.slice(before).map((call) => (isHistoryCall(call) ? 'history' : 'inbox'));
+  }
+  await deliver('first');
+
+  for (let n = 0; n < 999; n += 1) await deliver(`e${n}`);
+  expect(await requestsOfDuplicate()).toEqual(['inbox']);
+
+  await deliver('last');
+  expect((await requestsOfDuplicate()).toSorted()).toEqual(['history', 'inbox']);
 });
 
 describe('history requests for a queued event', () => {
