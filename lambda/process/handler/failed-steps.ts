@@ -81,5 +81,5 @@ function explain(step: string, others: number, failure: string): string {
   const ifIntended = isPartialFailure(failure)
     ? 'If harmless, return fewer fields'
     : 'For a refusal, return a plain value';
-  return `${subject} returned ${failure}. ${ifIntended}. If nothing acted, fix the cause, and repeat it with dlq redrive --id ID --process-unconfirmed. Otherwise see node_modules/oncehook/docs/guides/api-calls.md#recover-from-a-recorded-error`;
+  return `${subject} returned ${failure}. ${ifIntended}. If nothing acted, fix the cause, and repeat it with dlq redrive --id ID --process-unconfirmed. Otherwise see node_modules/oncehook/docs/operations/parked.md#failedcall`;
 }

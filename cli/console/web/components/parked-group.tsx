@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import type { EventRow } from '../../../base/views.ts';
 import { plural, visible } from '../format.ts';
 import type { ErrorGroup } from '../group-by-error.ts';
+import { ParkAdvice } from './park-advice.tsx';
 
 const COLLAPSED_ROWS = 5;
 
@@ -24,6 +25,7 @@ export function ParkedGroup<Row extends EventRow>({
   children,
 }: Props<Row>): VNode {
   const [isExpanded, setExpanded] = useState(false);
+  const [first] = events;
   return (
     <article class="card">
       <div class="card-head spread">
@@ -42,6 +44,7 @@ export function ParkedGroup<Row extends EventRow>({
         </div>
         <div class="row">{children}</div>
       </div>
+      {first !== undefined && <ParkAdvice {...first} />}
       {table(isExpanded ? events : events.slice(0, COLLAPSED_ROWS))}
       {events.length > COLLAPSED_ROWS && (
         <div class="card-foot">

@@ -243,9 +243,7 @@ describe('a step whose result reports a failure', () => {
       const receiver = await deliver(crediting((work) => work.step(LONGEST_NAME, async () => result)));
 
       expect([receiver.items('accounts'), receiver.parked]).toMatchObject([[], [{ reason: 'unconfirmed' }]]);
-      expect(receiver.outcomes.at(-1)?.error?.message).toMatch(
-        /--process-unconfirmed.*#recover-from-a-recorded-error$/,
-      );
+      expect(receiver.outcomes.at(-1)?.error?.message).toMatch(/--process-unconfirmed.*#failedcall$/);
     },
   );
 
