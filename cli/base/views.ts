@@ -140,9 +140,22 @@ export interface WaitingMessages extends Pick<WaitingEvents, 'isTruncated' | 'co
 }
 
 /** A message that an event emitted. */
+/** A step's call that may have acted. */
+export interface OpenCall {
+  readonly step: string;
+  /** Its idempotency key. `null` if it was not recorded. */
+  readonly key: string | null;
+  readonly firstCallAt: string;
+  /** After this time, the API may have forgotten the key, and a redrive needs `--process-unconfirmed`. */
+  readonly deadline: string;
+  /** Set if the step returned a failure, such as `status 401`. Its redrive needs that flag at any time. */
+  readonly failure?: string;
+}
+
 export interface EventMessage {
   readonly id: string;
   readonly topic: string;
+  readonly openCalls?: readonly OpenCall[] | undefined;
   /**
    * `consumed`, or another status of the consumer's inbox row. Without such a row it is `pending` or `stuck` in the
    * outbox table, and then `dispatched`. Lists do not read that table, and show all three as `emitted`.
@@ -174,6 +187,7 @@ export interface EventRow extends EventKey {
   readonly attempts: number;
   readonly tags: readonly string[];
   readonly lastError: Failure | null;
+  readonly openCalls?: readonly OpenCall[] | undefined;
   readonly parkReason: string | null;
   readonly payload: 'stored' | 'erased' | 'none';
   /** The release that applied the event. Absent unless it is processed and the release was recorded. */

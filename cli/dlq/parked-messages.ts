@@ -23,6 +23,7 @@ import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { listParked } from '../records/list-events.ts';
 import { readConsumerRows } from '../records/messages.ts';
+import { listOpenCalls } from '../records/open-calls.ts';
 import { describeHeld, sampleHeld } from './held-in-inbox.ts';
 import { scanChoice } from './open-dlq.ts';
 import { itemsOf, type ScanOptions, scanParked } from './scan-parked.ts';
@@ -138,7 +139,14 @@ export async function listParkedMessages(services: EventServices, queue: Message
     const row = rows.get(message.key)?.row;
     const { attempts = 0, lastError = null } = row ?? {};
     const receivedAt = message.receivedAt === '' && row !== undefined ? toIso(row.receivedAt) : message.receivedAt;
-    return { ...message, receivedAt, attempts, lastError, parkReason: reasonOf(message, row) };
+    return {
+      ...message,
+      receivedAt,
+      attempts,
+      lastError,
+      openCalls: listOpenCalls(row),
+      parkReason: reasonOf(message, row),
+    };
   });
   return { messages: messages.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt)), isTruncated };
 }

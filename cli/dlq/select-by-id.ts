@@ -110,15 +110,17 @@ const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
 
 /**
  * Whether `id` is the event ID or one part of it, or a key without its tenant. Other events may share those. A part
- * that is the event's type does not count. An outbox message also matches the ID or key of the event that emitted it.
+ * that is the event's type does not count. An outbox message also matches the ID, a part of it, or the key of the event that emitted it.
  */
 const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
   hasKey(deadLetter, id) ||
   hasKey(deadLetter, id, plainKeyOf) ||
-  (deadLetter.kind === 'outbox' && splitKey(eventOfMessage(deadLetter.name.id)).eventId === id) ||
+  (deadLetter.kind === 'outbox' && isOrHasPart(splitKey(eventOfMessage(deadLetter.name.id)).eventId, id)) ||
   (deadLetter.kind === 'event' &&
     (deadLetter.envelope.eventId === id ||
       (!deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id))));
+
+const isOrHasPart = (eventId: string, id: string): boolean => eventId !== '' && hasIdPart(eventId, id);
 
 /** Whether `id` is the message's key or its first parts, or the key of its event, after `spell` has rewritten them. */
 const hasKey = (deadLetter: DeadLetter, id: string, spell = (key: string): string => key): boolean =>

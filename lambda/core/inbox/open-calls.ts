@@ -3,7 +3,7 @@
  * row lists each with the time of its first request, which no wait, redrive or resend moves. Once an API may have
  * forgotten the key, another request could act again.
  */
-import { type EpochMs, epochMs, hours } from '../time.ts';
+import { type EpochMs, epochMs, hours, plus } from '../time.ts';
 import type { InboxRow } from './inbox-row.ts';
 
 /** Stands for whichever step an attempt was running when it crashed. No step can have this name. */
@@ -15,8 +15,11 @@ type Caller = 'own' | 'twin';
 /** Many APIs forget an idempotency key after 24 hours. */
 const LATEST_RETRY = hours(23.5);
 
+/** The last time at which a call may be repeated without an operator's check. */
+export const deadlineOf = (calledAt: EpochMs): EpochMs => plus(calledAt, LATEST_RETRY);
+
 /** Whether a request at `at` could outlast the key. */
-export const outlastsKey = (calledAt: EpochMs, at: EpochMs): boolean => at > calledAt + LATEST_RETRY;
+export const outlastsKey = (calledAt: EpochMs, at: EpochMs): boolean => at > deadlineOf(calledAt);
 
 /** The name and time of the oldest open call whose step is known. */
 export const firstOpenCall = (

@@ -21,6 +21,7 @@ interface TrackedCall {
 /** A step that is about to make its call. */
 export interface Call {
   readonly step: string;
+  readonly key: string;
   /** The identity from which its idempotency key is derived. */
   readonly change: ChangeName;
   /** Whether only its idempotency key keeps the call from acting twice. */
@@ -34,6 +35,8 @@ export function trackCall({ clock }: CallDeps, claim: Claim, call: Call): Tracke
   const { openCalls, refusedSteps } = claim;
   const { step, change, reliesOnKey, takesKey } = call;
   const isNew = reliesOnKey && openCalls?.has(step) === false;
+  // A deployment can change a step's key, and the first request is the one to look for.
+  if (isNew || claim.callKeys?.has(step) === false) claim.callKeys?.set(step, call.key);
   const crashedAt = isNew ? openCalls.get(ANY_STEP) : undefined;
   if (crashedAt !== undefined) {
     openCalls?.set(step, crashedAt);

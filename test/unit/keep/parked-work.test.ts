@@ -299,15 +299,15 @@ it('a discard leaves alone a failing event of another type that has the same ID'
   expect(notes).toContain('shares its ID with an event of another type');
 });
 
-it("dlq show prints an event whose row it may not read, and says that the error's location is missing", async () => {
+it('dlq show prints an event whose row it may not read, and says that its details are missing', async () => {
   const k = await aKeeper();
   await k.deliver('e1', 'broken');
   expect((await k.run('dlq show e1')).notes).not.toContain('could not be read');
   const denied = Object.assign(new Error('no'), { name: 'AccessDeniedException' });
-  k.stage.intercept(({ name }) => (name.startsWith('GetItem') ? { before: denied } : undefined));
+  k.stage.intercept(({ name }) => (name.includes('GetItem') ? { before: denied } : undefined));
 
   const { code, printed, notes } = await k.run('dlq show e1');
 
   expect([code, printed[0]]).toEqual([0, 'shop e1']);
-  expect(notes).toContain("The error's location could not be read. Access denied: dynamodb:GetItem");
+  expect(notes).toContain('could not be read. Access denied: dynamodb:BatchGetItem');
 });

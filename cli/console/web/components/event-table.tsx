@@ -5,6 +5,7 @@ import { shownStatus } from '../../../records/shown-status.ts';
 import { newestFirst, shownMessage, shownTime, shownType } from '../../../records/shown-text.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
+import { OpenCalls } from './error-details.tsx';
 import { Table } from './layout.tsx';
 import { Status, Tags, TenantLine, Time, Words } from './values.tsx';
 
@@ -42,6 +43,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             {showsErrors && event.lastError !== null && ['claimed', 'failed', 'parked'].includes(event.status) && (
               <p class="muted">{visible(shownMessage(event.lastError))}</p>
             )}
+            {event.status === 'parked' && <OpenCalls calls={event.openCalls} />}
             <MessageLines messages={event.messages ?? []} />
           </td>
           <td>{withoutTenant((event.repair ?? event).source)}</td>

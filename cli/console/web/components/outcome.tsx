@@ -5,7 +5,7 @@ import { shownStatus } from '../../../records/shown-status.ts';
 import { explainParkReason } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
-import { ErrorDetails, MismatchAdvice } from './error-details.tsx';
+import { ErrorDetails, MismatchAdvice, OpenCalls } from './error-details.tsx';
 import { MessageLines } from './event-table.tsx';
 import { Card } from './layout.tsx';
 import { Status, Time } from './values.tsx';
@@ -29,6 +29,7 @@ export function Obstacle({ event }: Props): VNode | null {
       <div class="card-text">
         {parkReason !== null && <p>{explainParkReason(parkReason, lastError).text}</p>}
         {lastError !== null && <ErrorDetails {...lastError} />}
+        <OpenCalls calls={event.openCalls} />
         <MismatchAdvice status={status} error={lastError} />
       </div>
     </Card>

@@ -10,6 +10,7 @@ import { withQuery } from '../request.ts';
 import { eventHref } from '../route.ts';
 import { useResource } from '../use-resource.ts';
 import { type Action, ActionButtons } from './actions.tsx';
+import { OpenCalls } from './error-details.tsx';
 import { Table } from './layout.tsx';
 import { ParkedGroup } from './parked-group.tsx';
 import { Loaded } from './states.tsx';
@@ -94,6 +95,7 @@ const MessageTable = ({
             </a>
             <TenantLine source={row.source} />
             {showsErrors && <p class="muted">{visible(shownMessage(row.lastError))}</p>}
+            <OpenCalls calls={row.openCalls} />
           </td>
           <td>{visible(withoutTenant(row.source))}</td>
           <td>
