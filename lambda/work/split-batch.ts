@@ -74,9 +74,8 @@ export async function splitBatch(
   // Such a batch had a handler, so its entries that have none are parked instead of ignored.
   const wasOneEvent = wasQueuedAsOneEvent(envelope, whole);
   const routed = withRemovedKeys(source, await loadRuleKeys?.());
-  const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
-    wasOneEvent || isWanted(routed, event) ? 'wanted' : 'ignored',
-  );
+  const isQueued = (event: (typeof usable)[number]): boolean => wasOneEvent || isWanted(routed, event);
+  const [wanted, ignored] = [usable.filter(isQueued), usable.filter((event) => !isQueued(event))];
   const ignoredOutcomes = ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const }));
   await recordOutcomes?.(source, [
     ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),
