@@ -1,8 +1,11 @@
 /** A second event in handlers that commit outside DynamoDB, where its ID alone keeps it apart from the first. */
+
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { days } from '../../../lambda/core/time.ts';
 import { defineSources, publish, shopify, svix } from '../../../lambda/oncehook.ts';
 import { fromPglite, postgres, schemaSql } from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
+import { sectionOf } from '../../support/docs/pages.ts';
 import { aForwarder } from '../../support/flows/a-forwarder.ts';
 import { aPublisher } from '../../support/flows/a-publisher.ts';
 import { startPglite } from '../../support/pglite.ts';
@@ -31,15 +34,27 @@ async function aDatabase() {
   return { receiver, rowsOf: async (query: string) => (await pglite.query(query)).rows };
 }
 
-it('the SQL record of an event without a time lasts as long as its inbox row', async () => {
-  const { receiver, rowsOf } = await aDatabase();
+it.each([false, true])(
+  'the SQL record of an event without a time stays, and is emptied after the window (from 0.24.0: %s)',
+  async (isOld) => {
+    const { receiver, rowsOf } = await aDatabase();
+    await receiver.send('bot', { id: 1, type: 'done' });
+    await receiver.send('bot', { id: 2, type: 'done', timestamp: new Date().toISOString() });
+    if (isOld) {
+      await rowsOf(
+        "update oncehook.oncehook_events set expires_at = null where expires_at > now() + interval '1 year'",
+      );
+      const section = sectionOf('docs/operations/upgrade-notes.md', 'Empty the records of events without a time');
+      await rowsOf(/```sql\n(.*?)```/s.exec(section)?.[1] ?? '');
+    }
 
-  await receiver.send('bot', { id: 1, type: 'done' });
-  await receiver.send('bot', { id: 2, type: 'done', timestamp: new Date().toISOString() });
+    await receiver.advance(days(15));
+    await receiver.send('bot', { id: 3, type: 'done' });
 
-  const query = 'select expires_at is null as kept from oncehook.oncehook_events order by expires_at nulls first';
-  expect(await rowsOf(query)).toEqual([{ kept: true }, { kept: false }]);
-});
+    const query = `select output = '{"messages":[]}' as empty from oncehook.oncehook_events order by 1`;
+    expect(await rowsOf(query)).toEqual([{ empty: false }, { empty: true }]);
+  },
+);
 
 describe('two events with one ID', () => {
   it('are each committed once by a SQL handler', async () => {

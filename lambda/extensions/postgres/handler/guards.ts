@@ -3,11 +3,13 @@
  * transaction ends. If SQL has no row for a sequence or name, the one in DynamoDB is used, so that a rule can switch to
  * `db.handler`.
  */
+
 import type { ChangeName } from '../../../core/inbox/change-name.ts';
 import { decideClaim } from '../../../core/inbox/claim-verdict.ts';
 import { expiryOf, keepsRow, mayBeForgotten } from '../../../core/inbox/dedup-window.ts';
 import type { EventOrder } from '../../../core/inbox/order.ts';
 import type { EpochMs } from '../../../core/time.ts';
+import { plus, seconds } from '../../../core/time.ts';
 import {
   compareWithHolder,
   findTwin,
@@ -22,6 +24,7 @@ import type { Verdict } from '../../../process/verdict.ts';
 import { namedError } from '../transaction/errors.ts';
 import { type TransactionDeps, transact } from '../transaction/retry.ts';
 import type { RecordId, SqlStore } from '../transaction/tables.ts';
+import { PERMANENT_OFFSET_SECONDS } from '../transaction/tables.ts';
 import { advanceOrder } from './advance-order.ts';
 import { decodeOutput } from './output.ts';
 
@@ -60,7 +63,10 @@ export async function checkRecord(
   store: SqlStore,
 ): Promise<Verdict | undefined> {
   // The record lasts as long as the inbox row, or a comparison of the two after a restore would report its commit as lost.
-  const expiresAt = keepsRow(claim.event) ? undefined : expiryOf(deps.clock.now(), deps.window);
+  const expiresAt = expiryOf(
+    plus(deps.clock.now(), seconds(keepsRow(claim.event) ? PERMANENT_OFFSET_SECONDS : 0)),
+    deps.window,
+  );
   const found = await store.insertRecord(record, expiresAt);
   if (found === undefined) return undefined;
   if (record.minGap === undefined && found.generation > record.generation) {

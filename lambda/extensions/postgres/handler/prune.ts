@@ -20,7 +20,7 @@ interface PruneDeps extends TransactionDeps {
   readonly telemetry: Pick<Telemetry, 'warn'>;
 }
 
-/** Deletes a batch of expired records if one is due. Call it after each applied event. Never throws. */
+/** Deletes a batch of expired records, and empties one of permanent records, if that is due. Call it after each applied event. Never throws. */
 export type Prune = (deps: PruneDeps, invocation: Invocation) => Promise<void>;
 
 /**
@@ -41,14 +41,20 @@ export function createPrune(): Prune {
       await transact(deps, plus(now, PRUNE_TIMEOUT), async ({ store }) => {
         // The row locks stop a replay from committing between the inbox read and the delete. Records that must be kept
         // get a later expiry, so that they do not fill every batch.
-        const keys = await store.deferExpired(toEpochSeconds(now), toEpochSeconds(plus(now, days(1))), PRUNE_BATCH);
-        const reads = await Promise.allSettled(keys.map((key) => deps.inbox.read(key)));
+        const due = await store.deferExpired(toEpochSeconds(now), toEpochSeconds(plus(now, days(1))), PRUNE_BATCH);
+        const reads = await Promise.allSettled(due.map(({ key }) => deps.inbox.read(key)));
         // Keep the SQL record of an event whose inbox row is unfinished, because the record is then the only proof that
         // the event was applied.
-        const canDelete = reads.map(
-          (read) => read.status === 'fulfilled' && (read.value === undefined || isFinished(read.value)),
-        );
-        await store.deleteRecords(keys.filter((_, n) => canDelete[n]));
+        const keysWhere = (isPermanent: boolean): string[] =>
+          due.flatMap((record, n) => {
+            const read = reads[n];
+            // A permanent record's row does not expire, so a missing one proves nothing.
+            const isOver =
+              read?.status === 'fulfilled' && (read.value === undefined ? !isPermanent : isFinished(read.value));
+            return isOver && record.isPermanent === isPermanent ? record.key : [];
+          });
+        await store.deleteRecords(keysWhere(false));
+        await store.emptyRecords(keysWhere(true));
         return { end: 'commit', value: undefined };
       });
     } catch (error) {

@@ -10,6 +10,12 @@ import { SCHEMA_VERSION } from './schema.ts';
 /** Expired records that one pruning transaction handles. In Lambda, each costs one DynamoDB read. */
 export const PRUNE_BATCH = 50;
 
+/**
+ * A permanent record's `expires_at` is this many seconds, about 1,000 years, after the time at which its output is emptied.
+ * The index then finds it when it is due, and no release takes it for expired.
+ */
+export const PERMANENT_OFFSET_SECONDS = 365_000 * 86_400;
+
 /** Identifies an event's record: the row which shows that the event was applied. */
 export interface RecordId {
   readonly key: string;
@@ -79,8 +85,14 @@ export interface SqlStore {
   lockName(key: string, eventKey: string): Promise<string>;
   /** Gives a locked name to another event. */
   transferName(key: string, eventKey: string): Promise<void>;
-  /** Locks expired records that no other transaction is using, and moves their expiry to `next`. Returns their keys. */
-  deferExpired(now: EpochSeconds, next: EpochSeconds, limit: number): Promise<readonly string[]>;
+  /** Locks the records that are due to be deleted or emptied, unless they are in use, and makes them due at `next`. */
+  deferExpired(
+    now: EpochSeconds,
+    next: EpochSeconds,
+    limit: number,
+  ): Promise<readonly { readonly key: string; readonly isPermanent: boolean }[]>;
+  /** Removes the results and messages of permanent records. One whose commit is unfinished keeps its `NULL`. */
+  emptyRecords(keys: readonly string[]): Promise<void>;
   /** Deletes records, and the `alsoOnce` names that their events hold. */
   deleteRecords(keys: readonly string[]): Promise<void>;
 }
@@ -213,13 +225,26 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
       await query(`update ${names} set applied_as = $2 where key = $1`, [encodeKey(key), encodeKey(eventKey)]);
     },
     async deferExpired(now, next, limit) {
+      const offset = PERMANENT_OFFSET_SECONDS;
+      const isPermanent = `expires_at >= to_timestamp(${offset})`;
+      const due = (where: string): string =>
+        `array(select key from ${events} where ${where} order by expires_at limit $3::bigint for update skip locked)`;
       const rows = await query(
-        `update ${events} set expires_at = to_timestamp($2::float8) where key = any(array(
-           select key from ${events} where expires_at <= to_timestamp($1::float8) order by expires_at limit $3::bigint for update skip locked
-         )) returning key`,
+        `update ${events} set expires_at = to_timestamp($2::float8 + case when ${isPermanent} then ${offset} else 0 end)
+         where key = any(${due('expires_at <= to_timestamp($1::float8)')}
+           || ${due(`${isPermanent} and expires_at <= to_timestamp($1::float8 + ${offset})`)})
+         returning key, (${isPermanent})::text as permanent`,
         [String(now), String(next), String(limit)],
       );
-      return rows.map((row) => decodeKey(row['key']));
+      return rows.map((row) => ({ key: decodeKey(row['key']), isPermanent: row['permanent'] === 'true' }));
+    },
+    async emptyRecords(keys) {
+      if (keys.length === 0) return;
+      await query(
+        `update ${events} set expires_at = null, output = case when output is not null then '{"messages":[]}' end
+         where key in (${keys.map((_, n) => `$${n + 1}`).join(', ')})`,
+        keys.map(encodeKey),
+      );
     },
     async deleteRecords(keys) {
       if (keys.length === 0) return;

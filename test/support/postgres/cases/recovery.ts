@@ -229,6 +229,33 @@ export const RECOVERY_CASES = {
     expect(await f.balance()).toBe(30);
   },
 
+  async 'empties the record of an event without a time after the dedup window, once the event is finished'(f) {
+    const handle = f.db.handler(f.credit);
+    const emptied = async () =>
+      (await f.sql(`select key from oncehook.oncehook_events where output = '{"messages":[]}' order by 1`)).map(
+        ({ key }) => key,
+      );
+    const event = { isUndated: true } as const;
+    await f.crashAfterCommit(handle, { event });
+    await f.send(handle, { id: 'finished', event });
+    f.clock.advance(days(13));
+    await f.send(handle, { id: 'x' });
+    expect(await emptied()).toEqual([]);
+
+    f.clock.advance(days(2));
+    await f.send(handle, { id: 'y' });
+    expect(await emptied()).toEqual(['bazaar#finished']);
+    await f.send(handle, { event });
+    f.clock.advance(days(2));
+    await f.send(handle, { id: 'z' });
+
+    expect([await emptied(), await f.balance(), (await f.payloads()).length]).toEqual([
+      [KEY, 'bazaar#finished'],
+      50,
+      5,
+    ]);
+  },
+
   async 'keeps a record whose inbox row is unreadable, and prunes the others'(f) {
     await f.sql("insert into oncehook.oncehook_events values ('unreadable', 1, 'epoch'), ('gone', 1, 'epoch')");
     await f.stage.put('inbox', { id: 'unreadable', v: 99 });
