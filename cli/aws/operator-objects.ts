@@ -4,8 +4,12 @@ import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
 import { once } from '../../lambda/core/once.ts';
 import { withExplainedErrors } from './explain-error.ts';
 
+export interface OperatorObjects extends ObjectStore {
+  readonly bodiesBucket: string;
+}
+
 /** The S3 objects that commands use. Most need none, so the client is loaded on demand. */
-export function createOperatorObjects(config: S3ClientConfig, bodiesBucket: string, isLocal: boolean): ObjectStore {
+export function createOperatorObjects(config: S3ClientConfig, bodiesBucket: string, isLocal: boolean): OperatorObjects {
   const load = once(async () => {
     const s3 = await import('../../lambda/adapters/s3/s3-client.ts');
     return { s3, client: new s3.S3Client(config) };
@@ -14,6 +18,7 @@ export function createOperatorObjects(config: S3ClientConfig, bodiesBucket: stri
     withExplainedErrors({ service: 's3', action, resource: `bucket ${bucket}`, isLocal }, () => load().then(call));
 
   return {
+    bodiesBucket,
     get: ({ bucket, key }) =>
       ask('GetObject', bucket, async ({ s3, client }) => {
         try {

@@ -1,12 +1,15 @@
 /** Reads a stored body as the receiver did, and finds the entries of a batch. */
+
 import { entryHashOf, inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
+import { fieldsOf } from '../../lambda/core/unknown-value.ts';
 import { readBody } from '../../lambda/identity/parse-body.ts';
 import { adyen } from '../../lambda/providers/adyen.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-id.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
+import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { meta } from '../../lambda/providers/meta.ts';
 import { twilio } from '../../lambda/providers/twilio.ts';
 import { twitch } from '../../lambda/providers/twitch.ts';
@@ -23,10 +26,10 @@ const hasCode = ({ id }: AnyPreset): boolean => id.some((location) => 'derive' i
 const withCode = (provider: AnyPreset): AnyPreset =>
   (hasCode(provider) ? WITH_CODE[provider.name]?.() : undefined) ?? provider;
 
+export type ProviderOf = (source: string) => AnyPreset | undefined;
+
 /** Returns the function that gives the preset of a source, a tenant's source or a repair, if it is still deployed. */
-export async function readProviders({
-  deployment,
-}: Pick<HistoryServices, 'deployment'>): Promise<(source: string) => AnyPreset | undefined> {
+export async function readProviders({ deployment }: Pick<HistoryServices, 'deployment'>): Promise<ProviderOf> {
   const sources = await deployment.sources().catch(unavailable);
   return (source) => sources?.get(withoutTenant(originalSource(source)))?.provider;
 }
@@ -41,29 +44,51 @@ export async function parsePayload(
   return readBody({ body: isForm ? 'json-or-form' : 'json-or-form-payload' }, bytes);
 }
 
-export const entriesOf = (provider: AnyPreset | undefined, body: unknown): readonly unknown[] | undefined =>
-  provider === undefined || (provider.batch ?? provider.explode) === undefined
-    ? undefined
-    : eventsAt(withCode(provider), body);
+/** Whether the preset's deliveries have entries. It is `undefined` without a preset. */
+export const isBatched = (provider: AnyPreset | undefined): boolean | undefined =>
+  provider && (provider.batch ?? provider.explode) !== undefined;
 
-/** What recognizes an entry in another batch. Some providers change a field in each retry, and some give no ID. */
-export interface EntryIdentity {
+export const entriesOf = (provider: AnyPreset | undefined, body: unknown): readonly unknown[] | undefined =>
+  provider !== undefined && isBatched(provider) ? eventsAt(withCode(provider), body) : undefined;
+
+/** An entry, with what recognizes it in another batch. Some providers change a field in each retry, and some give no ID. */
+export interface Entry {
+  readonly body: unknown;
+  /** Absent for the only event of a source without batches, and so is `hash`. */
+  readonly position: number | undefined;
   /** The provider's ID, as an event ID. */
   readonly id: string | undefined;
   readonly hash: string | undefined;
 }
 
-/** @returns `undefined` if the body is not a batch of this preset. */
-export async function identifyEntries(
+/** @returns the parsed body or else its text, and its entries if the preset can split it. */
+export async function readEntries(
   stored: StoredEvent,
-  provider: AnyPreset,
-): Promise<readonly EntryIdentity[] | undefined> {
+  provider: AnyPreset | undefined,
+): Promise<{ readonly value: unknown; readonly entries?: readonly Entry[] | undefined }> {
   const parsed = await parsePayload(stored, provider);
+  if (parsed === undefined) return { value: Buffer.from((await payloadOf(stored)).bytes).toString() };
+  if (provider === undefined) return parsed;
   const preset = withCode(provider);
   // The functions of a user's own preset are not deployed, so its entries are recognized by their hashes alone.
   const readable = preset === provider && hasCode(provider) ? { id: [] } : preset;
-  return (parsed && entriesOf(provider, parsed.value))?.map((body, itemIndex) => {
+  function identify(body: unknown, position?: number): Entry {
     const id = idAt(readable, {}, body);
-    return { id: id && inboxEventId(id), hash: entryHashOf({ itemIndex, body }) };
-  });
+    return { body, position, id: id && inboxEventId(id), hash: entryHashOf({ itemIndex: position, body }) };
+  }
+  const { value } = parsed;
+  return { value, entries: isBatched(provider) ? entriesOf(provider, value)?.map(identify) : [identify(value)] };
+}
+
+/**
+ * WhatsApp lists every sender of a change beside each of its messages, but a contact belongs only to the events that name
+ * it. The receiver cannot narrow that, because the hashes of entries are stored.
+ */
+export function withNamedContacts(event: unknown): unknown {
+  const value = fieldsOf(fieldsOf(event)['value']);
+  const { contacts } = value;
+  const own = ['messages', 'statuses'].flatMap((list) => Object.values(fieldsOf(valueAt(value, [list, '0']))));
+  if (!Array.isArray(contacts) || own.length === 0) return event;
+  const named = contacts.filter((contact) => Object.values(fieldsOf(contact)).some((id) => own.includes(id)));
+  return { ...fieldsOf(event), value: { ...value, contacts: named } };
 }

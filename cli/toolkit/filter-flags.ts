@@ -12,8 +12,8 @@ const SETTINGS: ReadonlySet<string> = new Set(
 const NAMES: ReadonlySet<string> = new Set(['source', 'tenant', 'status', 'state', 'because', 'queue', 'last']);
 
 /**
- * Makes every filter in the command tree reject a second value, which would silently replace the first. Values are not
- * combined: two tags could mean either or both, and erasure cannot be undone.
+ * Makes every filter in the command tree reject a second value, which would silently replace the first. An option whose
+ * parser collects its values is left to do so.
  */
 export function guardFilterFlags(command: Command): void {
   // The options of `send` and `package` describe what to build, so none of them is a filter.
@@ -25,7 +25,7 @@ export function guardFilterFlags(command: Command): void {
     option.argParser((given: string, previous: unknown) => {
       const text = NAMES.has(name) ? parseName(given) : given;
       const value = parseArg === undefined ? text : parseArg(text, previous);
-      if (command.getOptionValueSource(name) !== 'cli' || value === previous) return value;
+      if (command.getOptionValueSource(name) !== 'cli' || value === previous || Array.isArray(value)) return value;
       throw new InvalidArgumentError('This option takes one value. Run the command once for each.');
     });
   }

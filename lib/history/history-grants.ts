@@ -33,7 +33,7 @@ export function historyGrants({
       resources: indexes.map((name) => `${table.tableArn}/index/${name}`),
     });
   // Bodies are named `<source>/<hash>`. The pattern excludes the provider keys that verify signatures.
-  const putBodies = (): PolicyStatement => allow(['s3:PutObject'], bodies.arnForObjects('*/*'));
+  const onBodies = (...actions: string[]): PolicyStatement => allow(actions, bodies.arnForObjects('*/*'));
   const record = ['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:PutItem', 'dynamodb:UpdateItem'];
   return {
     receive: [
@@ -45,7 +45,7 @@ export function historyGrants({
       allow([...record, 'dynamodb:DeleteItem'], table.tableArn),
       query([HISTORY.timeIndex, HISTORY.bodyIndex]),
       allow(['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
-      putBodies(),
+      onBodies('s3:PutObject'),
       // The cleanup parks the events that only history has. Without `s3:ListBucket`, S3 would also report a missing body
       // as access denied. The keys are hashes.
       allow(['s3:ListBucket'], [parked.bucketArn, bucket.bucketArn]),
@@ -77,12 +77,12 @@ export function historyGrants({
       allow(['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:UpdateItem'], table.tableArn),
       allow(['s3:GetObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       // Without `s3:ListBucket`, S3 reports a missing object as access denied.
-      allow(['s3:ListBucket'], bucket.bucketArn),
+      allow(['s3:ListBucket'], [bucket.bucketArn, bodies.bucketArn]),
       // For `events park`. Operators can read dead letters, so parking an event reveals its payload.
       allow(['sqs:SendMessage'], deadLetters.queueArn),
       // Commands wait for queued writes before they select events. The operator policy has no room for this.
       allow(['sqs:GetQueueAttributes'], queue.queueArn),
-      putBodies(),
+      onBodies('s3:PutObject', 's3:GetObject', 's3:DeleteObject'),
     ],
   };
 }

@@ -1,17 +1,21 @@
 /** `pause`, `resume`, `events retry`, `events park` and `events repair` against the emulator, with the stack's own policies. */
+
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { Stripe } from 'stripe';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openDeployment } from '../../cli/aws/deployment.ts';
 import { clientConfig } from '../../cli/aws/deployment-target.ts';
 import { readStack } from '../../cli/aws/stack.ts';
 import { systemClock } from '../../lambda/adapters/system.ts';
+import { DOCUMENTS_KEY } from '../../lambda/contract.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
 import type { Principal } from '../../packages/local/emulator/principal.ts';
 import { anOperator } from '../support/cli/an-operator.ts';
 import { placeOf } from '../support/deep-doctor.ts';
+import { sectionOf } from '../support/docs/pages.ts';
 import { startRoute } from '../support/route-server.ts';
 import { pauseConsumer, startTestAws } from '../support/start-test-aws.ts';
 
@@ -81,8 +85,8 @@ async function run(line: string, { endpoints, credentials }: Principal = operato
   return { code, said: [...cli.noted, ...cli.printed].join('\n') };
 }
 
-async function deliver(id: string, type = 'invoice.paid'): Promise<number> {
-  const payload = JSON.stringify({ id, type });
+async function deliver(id: string, type = 'invoice.paid', more: object = {}): Promise<number> {
+  const payload = JSON.stringify({ id, type, ...more });
   const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret: aws.secrets['stripe']?.[0] ?? '' });
   return (
     await fetch(aws.webhookUrl('stripe'), { method: 'POST', body: payload, headers: { 'stripe-signature': signature } })
@@ -194,6 +198,31 @@ it('`events erase --complete` needs only the operator and payload policies', asy
   }
 
   expect([withPayloads.denied, (await run('dlq list')).said]).toEqual([[], expect.not.stringContaining('poison')]);
+});
+
+it("the manual's erasure deletes a large event's queued body with those policies", { timeout: 180_000 }, async () => {
+  status = 503;
+  await deliver('large', 'invoice.paid', { email: 'ann@example.com', notes: 'x'.repeat(800_000) });
+  await expect.poll(async () => (await run('events list --status failed')).said, POLLING).toContain('stripe large');
+  status = 200;
+  const { endpoints, credentials } = withPayloads;
+  const s3 = new S3Client(clientConfig(placeOf(aws, { endpoints, credentials }), 's3'));
+  const { outputs } = await readStack(clientConfig(placeOf(aws), 'cloudformation'), aws.stackName);
+  const Bucket = Object.entries(outputs).find(([id]) => id.endsWith('BodiesBucketName'))?.[1];
+  const count = async () =>
+    (await s3.send(new ListObjectsV2Command({ Bucket, Prefix: 'stripe/' }))).Contents?.length ?? 0;
+  expect(await count()).toBe(1);
+  const [, command = ''] =
+    /npx oncehook (.*) --stack/.exec(sectionOf('docs/operations/data.md', 'Erase a customer')) ?? [];
+
+  const erased = await run(`${command.replace("'request 4711'", '4711')} --yes`, withPayloads);
+  const byTags = await run(
+    'events erase --source stripe --tag cus_large --tag 1002 --complete --reason 4711 --yes',
+    withPayloads,
+  );
+
+  expect([erased.code, byTags.code, await count(), withPayloads.denied], erased.said).toEqual([0, 0, 0, []]);
+  await expect(s3.send(new GetObjectCommand({ Bucket, Key: DOCUMENTS_KEY }))).rejects.toThrow(/not authorized|denied/i);
 });
 
 it('`events replay` finds when history begins with only the operator policy', async () => {

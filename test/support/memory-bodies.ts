@@ -1,4 +1,4 @@
-import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
+import type { OperatorObjects } from '../../cli/aws/operator-objects.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 import { CONFIG } from './config.ts';
 import { trackRequest } from './pending-requests.ts';
@@ -6,7 +6,7 @@ import { trackRequest } from './pending-requests.ts';
 /** Creates an in-memory S3 that serves as both a `BodyStore` and an `ObjectStore`, and exposes its contents by key. */
 export function createMemoryBodies(): {
   readonly bodies: BodyStore;
-  readonly objects: ObjectStore;
+  readonly objects: OperatorObjects;
   /** The buckets of bodies and of history. */
   readonly stored: Map<string, Uint8Array>;
   /** The bucket of parked work. */
@@ -14,7 +14,8 @@ export function createMemoryBodies(): {
 } {
   const [stored, kept] = [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()];
   const keysIn = (bucket: string) => (bucket === CONFIG.parkedBucket ? kept : stored);
-  const objects: ObjectStore = {
+  const objects: OperatorObjects = {
+    bodiesBucket: 'bodies',
     put(key, bytes, bucket = 'bodies') {
       keysIn(bucket).set(key, bytes);
       return trackRequest('PutObject', Promise.resolve({ bucket, key }));

@@ -121,10 +121,10 @@ function jsonInForm(text: string): readonly string[] {
 function mayMatch(
   { at, types }: Remnant,
   event: KnownEvent | undefined,
-  { type, tag, from, to }: EventFilter,
+  { type, tag, moreTags, from, to }: EventFilter,
 ): boolean {
   const hasTags = event?.record !== undefined && event.record.erased === undefined;
-  if (event !== undefined) return matches(event, { type, from, to, tag: hasTags ? tag : undefined });
+  if (event !== undefined) return matches(event, { type, from, to, moreTags, tag: hasTags ? tag : undefined });
   const isOfType = type === undefined || (types?.some((each) => matchesType(type, each)) ?? true);
   return isOfType && (at === undefined || (at >= (from ?? at) && at <= (to ?? at)));
 }

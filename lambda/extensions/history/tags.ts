@@ -1,6 +1,7 @@
 import type { Source } from '../../authoring/source.ts';
 import { HISTORY } from '../../contract.ts';
 import type { InboundEvent } from '../../core/event.ts';
+import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import { splitTenant } from '../../core/inbox/tenant-keys.ts';
 import { summarise } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
@@ -8,6 +9,9 @@ import { valueAt } from '../../providers/engine/read-location.ts';
 
 /** Longest tag in UTF-8 bytes. Its index entry then stays within one write unit. */
 export const MAX_TAG_BYTES = 256;
+
+/** What a tombstone keeps of a tag. It can confirm a guess, so no command prints it. */
+export const hashTag = (tag: string): string => `erased:${sha256Hex(tag).slice(0, 32)}`;
 
 /** The event's search keys. A faulty `tags` function loses tags, with a warning, and never the event. */
 export function tagsOf(source: Source, event: InboundEvent, telemetry: Pick<Telemetry, 'warn'>): readonly string[] {

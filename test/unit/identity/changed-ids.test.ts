@@ -1,9 +1,7 @@
 /** The IDs that changed after 0.23.1. The deliveries are invented from vendors' pages, and none is a capture. */
 import { describe, expect, it } from 'vitest';
-import { HISTORY } from '../../../lambda/contract.ts';
 import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
-import { timeOf } from '../../../lambda/extensions/history/records/timeline.ts';
 import { type Handler, twitch } from '../../../lambda/oncehook.ts';
 import { aForwarder } from '../../support/flows/a-forwarder.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
@@ -199,11 +197,10 @@ describe('history', () => {
     await h.send(h.current, sent, sent);
 
     expect(await h.json('events list')).toMatchObject([{ eventId, status: 'processed' }]);
+    // A batch's body without a record is erased only when its delivery has certainly ended.
+    h.clock.advance(60_000);
     expect((await h.run('events erase shop', eventId, '--reason', 'test', '--yes')).code).toBe(0);
-    // The next cleanup deletes the body of a batch.
-    const isDue = (position = '') => timeOf(position) <= h.clock.now();
-    const left = (await h.items()).filter(({ payload }) => payload !== undefined);
-    expect(left.filter((item) => item['record'] !== undefined || !isDue(item[HISTORY.indexSortKey]?.S))).toEqual([]);
+    expect((await h.items()).filter(({ payload }) => payload !== undefined)).toEqual([]);
   });
 
   it("keeps the retry's record if 0.23.1 kept none", async () => {

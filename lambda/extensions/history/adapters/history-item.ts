@@ -73,7 +73,8 @@ export function buildSave(
   payload: StoredPayload | 'erase' | undefined,
   slots: SlotWrites = payload === 'erase' ? EMPTY_ALL_SLOTS : new Map(),
 ): UpdateItemCommandInput {
-  const { key, revision, expiresAt, tags, bodyId } = record;
+  const { key, revision, expiresAt, tagHashes, bodyId } = record;
+  const tags = tagHashes ?? record.tags;
   const { partition, position } = indexKeysOf(timelineOf(record), key, record.receivedAt, record.itemIndex);
   const attributes: Readonly<Record<string, AttributeValue | undefined>> = {
     revision: { N: String(revision + 1) },
@@ -126,7 +127,7 @@ export function buildReplace(table: string, expected: HistoryRecord, record: His
 }
 
 /** The omitted fields are attributes of their own. */
-function encodeRecord({ key, revision, expiresAt, tags, bodyId, ...fields }: HistoryRecord): AttributeValue {
+function encodeRecord({ key, revision, expiresAt, tags, tagHashes, bodyId, ...fields }: HistoryRecord): AttributeValue {
   return { S: JSON.stringify({ v: VERSION, ...fields }) };
 }
 
@@ -140,12 +141,13 @@ export function decodeHistoryRecord(item: WireItem): HistoryRecord {
     throw new OncehookError('ROW_UNREADABLE', message, { retryable: false });
   }
   const expiresAt = item[HISTORY.ttlAttribute]?.N;
+  const tags = HISTORY.tagIndexes.flatMap((name) => item[name]?.S ?? []);
   return upgradeHistoryRecord({
     ...fields,
     key: item[HISTORY.partitionKey]?.S ?? '',
     revision: Number(item['revision']?.N),
     expiresAt: expiresAt === undefined ? undefined : (Number(expiresAt) as EpochSeconds),
-    tags: HISTORY.tagIndexes.flatMap((name) => item[name]?.S ?? []),
+    ...(fields.erased !== undefined && tags.length > 0 ? { tags: [], tagHashes: tags } : { tags }),
     bodyId: item[HISTORY.bodyIndex]?.S,
   });
 }

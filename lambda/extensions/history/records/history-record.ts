@@ -51,6 +51,8 @@ export interface HistoryRecord {
   readonly days: HistoryDays;
   readonly expiresAt: EpochSeconds | undefined;
   readonly tags: readonly string[];
+  /** For an erased event: the hashes of its tags, by which only an erasure finds it again. */
+  readonly tagHashes?: readonly string[] | undefined;
   /** Prefix of the stored body's SHA-256. Absent if no payload is stored. */
   readonly bodyHash?: string | undefined;
   /** The digest of the event's fingerprint, if it has one; see `shared-record.ts`. */

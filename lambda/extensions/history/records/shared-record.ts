@@ -57,6 +57,7 @@ export const handOver = (
   itemIndex,
   fingerprint,
   tags: [],
+  tagHashes: undefined,
   bodyHash: undefined,
   bodyId: undefined,
   redeliveredAt: undefined,

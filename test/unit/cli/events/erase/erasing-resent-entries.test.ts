@@ -1,7 +1,7 @@
 /** A provider can resend an entry in another batch, whose body is stored for that batch's other entries. */
 import { DeleteItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
-import { identifyEntries } from '../../../../../cli/records/batch-entries.ts';
+import { readEntries } from '../../../../../cli/records/batch-entries.ts';
 import { decodeSource, encodeSource } from '../../../../../lambda/authoring/source-snapshot.ts';
 import { epochMs } from '../../../../../lambda/core/time.ts';
 import { defineSources, hmac } from '../../../../../lambda/oncehook.ts';
@@ -282,12 +282,7 @@ describe('an entry that was resent in another batch', () => {
 
     await h.run(erase('--source ledger --type paid', '--whole-batch'));
 
-    // The selection itself also reads the events.
-    expect(partitions.filter((each) => ['other#0', 'bodies#0'].includes(each)).sort()).toEqual([
-      'bodies#0',
-      'other#0',
-      'other#0',
-    ]);
+    expect(partitions.filter((each) => ['other#0', 'bodies#0'].includes(each)).sort()).toEqual(['bodies#0', 'other#0']);
   });
 
   it("is erased from its tenant's batches, and not from those of another tenant", async () => {
@@ -327,6 +322,6 @@ describe('the entries of a deployed source, whose definition has no functions,',
     const body = { kind: 'inline', bytes: Buffer.from(JSON.stringify(payload)) } as const;
     const stored = { source, eventId: '', types: [''], receivedAt: epochMs(0), headers: {}, body } as const;
 
-    expect(await identifyEntries(stored, provider)).toMatchObject([{ id: expect.stringContaining(id) }]);
+    expect((await readEntries(stored, provider)).entries).toMatchObject([{ id: expect.stringContaining(id) }]);
   });
 });

@@ -17,14 +17,3 @@ it('counts an event as erased although its row keeps a warning', async () => {
   expect(JSON.stringify(await m.items(TABLES.inbox))).toContain('"warnings"');
   expect([code, await m.placesOf(ANN)], notes).toEqual([0, []]);
 });
-
-it.each([
-  [false, 'large bodies, for 30 days'],
-  [true, 'large bodies, which never expire in the emulator'],
-])('says how long large bodies stay (isLocal: %s)', async (isLocal, text) => {
-  const m = await anUntaggedMailer();
-  m.deployment.isLocal = isLocal;
-  await m.buy('e1');
-
-  expect((await m.run(ERASE_ANN)).notes).toContain(text);
-});

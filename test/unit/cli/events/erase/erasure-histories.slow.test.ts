@@ -152,3 +152,67 @@ it('ends as an uninterrupted run does when it is killed at any request and repea
     if (isFinished) break;
   }
 });
+
+it.each(Array.from({ length: 40 }, (_, n) => n + 1))(
+  'seed %i of resent batches and repeated erasures leaves nothing after exit code 0, and loses no other work',
+  async (seed) => {
+    const m = await anUntaggedMailer();
+    const random = seededRandom(seed * 7919);
+    const pick = <T>(...choices: readonly [T, ...T[]]): T =>
+      choices[Math.floor(random() * choices.length)] ?? choices[0];
+    const definition = {
+      provider: hmac({ ...SHOP, batch: '$' }),
+      tags: ({ body }: { readonly body: unknown }) => [Object(body).email],
+      process: pick('queued', 'inline'),
+      ...(seed % 2 === 0 && { findTenant: (id: string) => ({ id, secrets: id }) }),
+    } as const;
+    const [source, tenant] = seed % 2 === 0 ? ['ledger/acme', ' --tenant acme'] : ['ledger', ''];
+    m.release('bad', { ...LEAKING, ...definition });
+    const [CY, BOB] = ['cy@example.com', 'bob@example.com'];
+    const sent: { readonly id: string; readonly email: string }[] = [];
+    function newEntry(): object {
+      const [type, padding] = [pick('paid', 'paid', 'paid', 'failing', 'broken'), 'x'.repeat(pick(0, 0, 11_000))];
+      const entry = { id: `e${sent.length}`, type, email: pick(ANN, CY, BOB), padding };
+      sent.push(entry);
+      return entry;
+    }
+    async function deliver(): Promise<void> {
+      const entry = () => (random() < 0.35 && sent[Math.floor(random() * sent.length)]) || newEntry();
+      const body = JSON.stringify([...new Set(Array.from({ length: pick(1, 2, 3) }, entry))]);
+      await m.sendSigned(source, { body, ...(tenant !== '' && { secret: 'acme' }) });
+    }
+    /** @returns the exit code, after checking every store but the queues and the outbox table, which no command can change. */
+    async function erase(email: string, flags = pick(' --whole-batch', ' --whole-batch', '')): Promise<number> {
+      const line = `events erase ${pick('--tag', '--payload-value')} ${email}${tenant} --complete${flags} --reason x --yes`;
+      const { code, notes } = await m.run(line);
+      const places = (await m.placesOf(email)).filter((place) => !/ queue$|^outbox$/.test(place));
+      const parked = [...m.kept].filter(([, bytes]) => Buffer.from(bytes).includes(email)).map(([key]) => key);
+      if (code === 0) expect([places, parked], `${line}\n${notes}`).toEqual([[], []]);
+      return code;
+    }
+    m.clock.onWait = () => m.workAll();
+    for (let n = 0; n < 24; n += 1) {
+      m.clock.advance(20_000);
+      const redrive = () => m.run('dlq redrive --all --yes');
+      await pick<() => unknown>(
+        deliver,
+        deliver,
+        deliver,
+        () => m.work(),
+        () => m.pass(1),
+        redrive,
+        () => erase(pick(ANN, CY)),
+      )();
+    }
+
+    await m.recover(definition);
+    await m.run('dlq redrive --all --yes');
+    await m.recover(definition);
+    const rows = await m.stage.items('inbox');
+    const statusOf = (id: string) => rows.find((row) => row['id'] === `${source}#${id}`)?.['status'];
+    expect(sent.filter(({ id, email }) => email === BOB && statusOf(id) !== 'processed').map(({ id }) => id)).toEqual(
+      [],
+    );
+    expect([await erase(CY, ' --whole-batch'), await erase(ANN, ' --whole-batch')]).toEqual([0, 0]);
+  },
+);

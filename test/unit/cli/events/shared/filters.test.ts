@@ -28,6 +28,8 @@ describe('a filter option that is given twice', () => {
   const filters = listCommands().flatMap(({ name, command }) =>
     command.options
       .filter(({ required, variadic, long }) => required && !variadic && !SETTINGS.test(`${name} ${long}`))
+      // An erasure takes several tags or values.
+      .filter(({ long }) => !/erase --(tag|payload-value)$/.test(`${name} ${long}`))
       // Skip options that allow only one choice, because the tests need two different values.
       .filter(
         (option) =>
@@ -55,8 +57,8 @@ describe('a filter option that is given twice', () => {
     const h = await createTestSystem();
     await h.deliver('e1');
 
-    expect(await h.run(`${ERASE} --tag cus_A --tag cus_7`)).toMatchObject({ code: 1, printed: [] });
-    expect((await h.run(`${ERASE} --tag cus_7 --tag cus_7 --reason other`)).printed).toHaveLength(1);
+    expect(await h.run(`${ERASE} --type other --type paid`)).toMatchObject({ code: 1, printed: [] });
+    expect((await h.run(`${ERASE} --type paid --type paid --reason other`)).printed).toHaveLength(1);
   });
 });
 

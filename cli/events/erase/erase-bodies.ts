@@ -1,0 +1,143 @@
+/** Deletes bodies from the buckets, and those that history holds without a record. It runs while the records have their hashes. */
+
+import { hasUniqueIds } from '../../../lambda/authoring/unique-ids.ts';
+import { mapConcurrently } from '../../../lambda/core/chunks.ts';
+import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { originalSource } from '../../../lambda/core/repair.ts';
+import { between, days, epochMs, plus } from '../../../lambda/core/time.ts';
+import { TOMBSTONE_DAYS } from '../../../lambda/extensions/history/records/history-record.ts';
+import { findSettled } from '../../../lambda/keep/settled.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { Terminal } from '../../base/ports.ts';
+import { printable, shellWord } from '../../base/printable.ts';
+import { eraseBodies, noteNeededBodies, readBodyHashes } from '../../dlq/erase-bodies.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, statusOf, summaryOf } from '../../records/event-summary.ts';
+import { keysOf, readRepairs } from '../../records/find-repairs.ts';
+import { nameOf } from '../../records/report.ts';
+import { searchHistory } from '../../records/search-history.ts';
+import { preview } from '../../toolkit/bulk.ts';
+import type { Context } from '../../toolkit/context.ts';
+import { deployedSources } from '../../toolkit/deployed-sources.ts';
+import { findPossiblyBackfilled } from '../backfill/backfill.ts';
+import { waitForHistory } from '../shared/wait-for-history.ts';
+import { visitDeadLetters } from './discard-unfinished.ts';
+import { UNFINISHED } from './note-unfinished.ts';
+import type { Bodies, LooseBody } from './search-bodies.ts';
+import { AT_ONCE, findErasedWithData } from './select-erasable.ts';
+
+/**
+ * Deletes each that no unfinished event may need, and adds the others to `gaps`.
+ *
+ * @param events The selected events, as they are now.
+ */
+export async function eraseLoose(
+  services: HistoryServices,
+  { loose, gaps }: Bodies,
+  events: readonly KnownEvent[],
+  context: Context,
+): Promise<void> {
+  if (loose.length === 0) return;
+  const { history, deployment, clock } = services;
+  // The bucket's listing has no times, so a body's age is known only by waiting.
+  const end = epochMs(loose.reduce((at, each) => (each.isQueued ? Math.max(at, each.settledAt) : at), 0));
+  if (end > clock.now()) {
+    context.terminal.note('Waiting up to a minute for deliveries that may still be running.');
+    await clock.sleep(between(clock.now(), end));
+  }
+  const isCurrent = (await waitForHistory(services, context)) === 'current';
+  const isUnfinished = (event: KnownEvent): boolean => UNFINISHED.includes(statusOf(event));
+  const known = [...events, ...(await findErasedWithData(services, {}, []))];
+  for await (const page of searchHistory(services, { timelines: ['queued', 'parked'] })) known.push(...page.events);
+  const waiting = [...known.filter(isUnfinished), ...(await findPossiblyBackfilled(services, events))];
+  const byBody = groupBy(waiting, ({ record, inbox }) => record?.bodyHash ?? inbox?.row.bodyHash.slice(0, 16));
+  const byEntry = groupBy(waiting, ({ inbox }) => inbox?.row.entryHash);
+  const [sources, queued] = [await deployedSources(deployment), await (await deployment.queue('events')).depth()];
+
+  async function whyKept({ id, source, isQueued, entries, settledAt }: LooseBody): Promise<string | undefined> {
+    if (!isCurrent) return 'history is behind, and has not recorded its other events yet';
+    if (!isQueued) return settledAt > clock.now() ? 'history has not recorded its other events yet' : undefined;
+    const definition = sources?.get(withoutTenant(source));
+    if (definition?.history === false) return 'its source has no history to show that it is unused';
+    const keyOf = (entry: LooseBody['entries'][number]): string => inboxKey(source, entry.id ?? '');
+    const named = await readRepairs(services, [...new Set(entries.map(keyOf))]);
+    const hash = id.slice(-64, -48);
+    const [needing] = [
+      ...(byBody.get(hash) ?? []),
+      ...entries.flatMap((entry) => byEntry.get(entry.hash ?? '') ?? []),
+      ...[...named.values()].filter(isUnfinished),
+    ].filter((event) => originalSource(summaryOf(event).source) === originalSource(source));
+    if (needing !== undefined) return `the unfinished event ${nameOf(summaryOf(needing))} may need it`;
+    // A second event with an ID gets no record until its first attempt.
+    const hasOtherBytes = entries.some((entry) => {
+      const row = named.get(keyOf(entry))?.inbox?.row;
+      return row !== undefined && (row.entryHash ?? row.bodyHash.slice(0, 16)) !== (entry.hash ?? hash);
+    });
+    const isDoubtful = hasOtherBytes && queued > 0 && !(definition && hasUniqueIds(definition));
+    return isDoubtful ? 'a queued event that shares its ID with another may need it' : undefined;
+  }
+
+  await mapConcurrently(loose, AT_ONCE, async (body) => {
+    const why = await whyKept(body);
+    if (why !== undefined) gaps.add(`The body ${body.id} holds the customer and stays, because ${why}.`);
+    else if (body.isQueued) await history.queuedBodies.delete(body.id);
+    else await history.eraseBody(body.id, plus(clock.now(), days(TOMBSTONE_DAYS)));
+  });
+}
+
+/**
+ * Deletes the copies of the events' bodies. A redrive leaves a copy behind, so a finished event can have one too.
+ *
+ * @param otherHashes Those of the dead letters that were just deleted.
+ * @returns Whether no other parked event still needs one of the bodies.
+ */
+export async function eraseCopies(
+  { deployment }: HistoryServices,
+  events: readonly KnownEvent[],
+  { isInParked, hasBatches }: Bodies,
+  otherHashes: readonly (string | undefined)[],
+  terminal: Terminal,
+): Promise<boolean> {
+  const hashes = [...otherHashes, ...events.flatMap(({ record, inbox }) => [record?.bodyHash, inbox?.row.bodyHash])];
+  const own = new Set(events.flatMap(keysOf));
+  // Without a hash, nothing would be read. A parked batch can hold the customer although no event is selected.
+  const needing = await eraseBodies(await deployment.parked(), [...hashes, undefined], hasBatches, (each) =>
+    isInParked(each, own),
+  );
+  const others = needing.filter((key) => !own.has(key));
+  noteNeededBodies(terminal, others);
+  return others.length === 0;
+}
+
+/**
+ * Without `--complete`: deletes only the items that need no decision, and then the copies of bodies.
+ *
+ * @param reported The keys of the events whose unfinished work the command has already named.
+ * @returns `repeat` if a DLQ was not empty or another event needs a body, and `left` if a selected event stays in the bucket.
+ */
+export async function eraseSettled(
+  services: HistoryServices,
+  events: readonly KnownEvent[],
+  bodies: Bodies,
+  reported: ReadonlySet<string>,
+  terminal: Terminal,
+  interruption: AbortSignal,
+): Promise<'erased' | 'left' | 'repeat'> {
+  const [keys, parked] = [new Set(events.flatMap(keysOf)), await services.deployment.parked()];
+  const hashes: (string | undefined)[] = [];
+  const left = new Set<string>();
+  const { isComplete } = await visitDeadLetters(services, terminal, interruption, async (each, { key }, scan) => {
+    if (!keys.has(key)) return;
+    if ((await findSettled(parked, services.inbox.readMany, [each], services.clock.now())).size > 0) {
+      hashes.push(...(await readBodyHashes(parked, each)));
+      await scan.remove(each);
+    } else if (!reported.has(key)) left.add(each.identity);
+  });
+  preview(terminal, [...left], (identity) =>
+    printable(`Not erased: a dead letter of ${shellWord(identity)}. Redrive it, or add --complete to discard it.`),
+  );
+  const isErased = await eraseCopies(services, events, bodies, hashes, terminal);
+  if (!isComplete || !isErased) return 'repeat';
+  return left.size === 0 ? 'erased' : 'left';
+}

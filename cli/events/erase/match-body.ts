@@ -1,0 +1,98 @@
+/** Decides whether a stored body holds the customer. */
+import { mapConcurrently } from '../../../lambda/core/chunks.ts';
+import { inboxKey, isBodyEventId, sha256Hex, withoutDigest } from '../../../lambda/core/inbox/inbox-key.ts';
+import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
+import { originalSource } from '../../../lambda/core/repair.ts';
+import type { StoredEvent } from '../../aws/operator-history.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { type ProviderOf, readEntries, readProviders } from '../../records/batch-entries.ts';
+import type { HistoryServices } from '../../records/event-services.ts';
+import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
+import { type EventFilter, searchHistory, tagsIn } from '../../records/search-history.ts';
+import { valuesIn } from '../../records/search-payloads.ts';
+import { createHasMention } from './mentions.ts';
+import { AT_ONCE } from './select-erasable.ts';
+
+export type BodyMatch = Awaited<ReturnType<Awaited<ReturnType<typeof createMatchBody>>>>;
+
+export async function createMatchBody(services: HistoryServices, selected: readonly KnownEvent[], filter: EventFilter) {
+  const providerOf = await readProviders(services);
+  const wanted = await identifySelected(services, selected, providerOf);
+  const byName = groupBy(wanted, ({ name }) => name);
+  const keysNamed = (name: string): readonly string[] => byName.get(name)?.map(({ key }) => key) ?? [];
+  const hasValue = createHasMention(valuesIn(filter));
+  const hasText = filter.payloadValue === undefined ? createHasMention(tagsIn(filter)) : hasValue;
+  const hasId = createHasMention([...new Set(wanted.flatMap(({ id }) => id?.split('|') ?? []))].filter(Boolean));
+  const scans = new Map<string, Promise<ReadonlySet<string>>>();
+  /** Reads all records of the source, and so is left to the entries that need it. */
+  async function isOfAnother(source: string, names: readonly string[]): Promise<boolean> {
+    const scan = scans.get(source) ?? nameOthers(services, source, new Set(wanted.map(({ key }) => key)));
+    scans.set(source, scan);
+    return scan.then((others) => names.some((name) => others.has(name)));
+  }
+
+  return async (stored: StoredEvent) => {
+    const source = originalSource(stored.source);
+    const { value, entries } = await readEntries(stored, providerOf(source));
+    const body = `${source} ${sha256Hex(stored.body.bytes).slice(0, 16)}`;
+    const isInBody = hasText(value);
+    const hits = [{ position: -1, keys: keysNamed(body), isUnknown: !entries && (isInBody || hasId(value)) }];
+    for (const { position = 0, ...entry } of entries ?? []) {
+      const names = [inboxKey(source, entry.id ?? ''), `${source} ${entry.hash}`, `${body} ${position}`] as const;
+      const [sameId, equal] = [keysNamed(names[0]), keysNamed(names[1])];
+      // A provider can change a field in each retry, but can also give one ID to two customers' entries.
+      const isRetry =
+        equal.length === 0 && sameId.length > 0 && !(await isOfAnother(withoutTenant(source), names.slice(1)));
+      const keys = isRetry ? sameId : equal;
+      const isUnknown =
+        keys.length === 0 && isInBody && hasText(entry.body) && !(await isOfAnother(withoutTenant(source), names));
+      if (keys.length > 0 || isUnknown) hits.push({ position, keys, isUnknown });
+    }
+    const outside = (own: readonly unknown[]) => hits.filter(({ position }) => !own.includes(position));
+    return {
+      value,
+      entries,
+      hasValue: isInBody && hasText === hasValue,
+      /** The selected events that the body contains. @param own The positions that are known to be events of their own. */
+      keys: (own: readonly unknown[] = []) => [...new Set(outside(own).flatMap(({ keys }) => keys))],
+      /** Whether the tag, the value or a selected ID occurs in a part for which no record speaks. */
+      mayHold: (own: readonly unknown[] = []) => outside(own).some(({ isUnknown }) => isUnknown),
+    };
+  };
+}
+
+/** What names the other events of a source. A tombstone without the hashes of its tags may be the customer's. */
+async function nameOthers(services: HistoryServices, source: string, selected: ReadonlySet<string>) {
+  const names = new Set<string>();
+  for await (const { events } of searchHistory(services, { source })) {
+    for (const { record, inbox } of events) {
+      if (selected.has(record.key) || (record.erased !== undefined && record.tagHashes === undefined)) continue;
+      const own = splitKey(record.key).source;
+      names.add(record.key).add(`${own} ${record.bodyHash} ${record.itemIndex ?? 0}`);
+      if (inbox?.row.entryHash !== undefined) names.add(`${own} ${inbox.row.entryHash}`);
+    }
+  }
+  return names;
+}
+
+/** An erased event has no payload. Its row still has its hashes, and its ID is the provider's unless its source changed it. */
+async function identifySelected(services: HistoryServices, selected: readonly KnownEvent[], providerOf: ProviderOf) {
+  const batchOf = ({ record }: KnownEvent) => (typeof record?.itemIndex === 'number' ? record.bodyId : undefined);
+  const batches = await mapConcurrently([...groupBy(selected, batchOf)], AT_ONCE, async ([bodyId, batch]) => {
+    const first = bodyId === undefined ? undefined : batch[0]?.record;
+    const loaded = first && (await (await services.history.loadMany([first]))(first));
+    const read = typeof loaded === 'object' ? await readEntries(loaded, providerOf(loaded.source)) : undefined;
+    return batch.flatMap((event) => {
+      const { record, inbox } = event;
+      const { key, eventId } = summaryOf(event);
+      const source = originalSource(splitKey(key).source);
+      const entry = read?.entries?.[Number(record?.itemIndex)];
+      const hash = entry?.hash ?? inbox?.row.entryHash ?? (isBodyEventId(eventId) ? eventId.slice(5, 21) : undefined);
+      const id = entry === undefined ? withoutDigest(eventId) : entry.id;
+      const hashes = [hash, record?.bodyHash, inbox?.row.bodyHash.slice(0, 16)].flatMap((each) => each || []);
+      const names = [...hashes.map((each) => `${source} ${each}`), ...(id === undefined ? [] : [inboxKey(source, id)])];
+      return names.map((name) => ({ key, id, name }));
+    });
+  });
+  return batches.flat();
+}
