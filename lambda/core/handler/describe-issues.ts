@@ -29,7 +29,11 @@ function expectationOf(issue: StandardIssue): string | undefined {
       ? expected
       : (/(?:must be|^expected|^invalid(?: ISO)?) ([^,:]*)/i.exec(message)?.[1] ?? '');
   // The closing quote is optional, because a search that failed without one would start again at each escaped quote.
-  const wanted = stated.replace(/"(\\.|[^"\\])*"?/g, '""').replace(/\b(was|but|got|received)\b.*/s, '');
+  // A very long quotation can still overflow the stack of the search, so it sees only the start.
+  const wanted = stated
+    .slice(0, 10_000)
+    .replace(/"(\\.|[^"\\])*"?/g, '""')
+    .replace(/\b(was|but|got|received)\b.*/s, '');
   if (/^Invalid key: .* received undefined$|^Missing key$|^is missing$|\bis (a )?required( field)?$/.test(message))
     return 'a value';
   if (Array.isArray(values ?? options) || /^\(?""/.test(wanted)) return 'one of the allowed values';
