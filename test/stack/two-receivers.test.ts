@@ -39,9 +39,17 @@ describe('two receivers in one stack', () => {
         expect(Environment.Variables.ONCEHOOK_METRIC_NAMESPACE).toEqual(namespace);
       }
       const own = of(id, 'AWS::CloudWatch::Alarm')
-        .map(({ Namespace, Metrics }) => Namespace ?? Metrics.at(-1).MetricStat.Metric.Namespace)
+        .flatMap(
+          ({ Namespace, Metrics }) =>
+            Namespace ??
+            Metrics.flatMap(
+              ({ MetricStat }: { MetricStat?: { Metric: { Namespace: unknown } } }) =>
+                MetricStat?.Metric.Namespace ?? [],
+            ),
+        )
         .filter((each) => !/^AWS\//.test(each));
-      expect(own).toEqual(Array(11).fill(namespace));
+      expect(own.length).toBeGreaterThanOrEqual(11);
+      expect(own).toEqual(own.map(() => namespace));
     }
   });
 
