@@ -9,10 +9,10 @@ import { precedesClaim } from '../../lambda/core/queue/wait-state.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import type { HistoryRecord } from '../../lambda/extensions/history/records/history-record.ts';
 import { readOwnRecord } from '../../lambda/extensions/history/records/shared-record.ts';
-import { compareWithRow } from '../../lambda/identity/parked-payload.ts';
 import { compareWithRecord } from '../../lambda/identity/same-payload.ts';
 import { type EventTraits, isAnotherEvent, traitsOf } from '../../lambda/identity/shared-id.ts';
 import { bodyHashOf, type DeadLetter, NO_MESSAGE } from '../../lambda/keep/dead-letter.ts';
+import { compareWithRow } from '../../lambda/keep/parked-payload.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 
 type ParkedEvent = Extract<DeadLetter, { readonly kind: 'event' }>;

@@ -1,38 +1,12 @@
-/**
- * The current ID rule: its version, and the longer ID of a type of event whose usual ID proved not to be unique.
- *
- * The longer ID is separate from the preset's `id`, which a source's own `id` function receives, and which a copy of the preset may
- * extend. `earlierIdRules` would change the IDs of those sources too.
- */
-
+/** The current ID rule: its version, and when an event gets its preset's longer ID. */
 import type { Source } from '../authoring/source.ts';
 import type { EarlierId } from '../core/event.ts';
 import { inboxEventId } from '../core/inbox/inbox-key.ts';
-import { idAt } from '../providers/engine/event-id.ts';
-import type { AnyPreset, IdLocation } from '../providers/engine/preset.ts';
+import { longerIdOf } from '../providers/engine/longer-id.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
 
 /** The version of the current ID rule. */
 export const ID_RULE = 3;
-
-/** A symbol keeps the rule out of the public types and the source snapshot. A spread of the preset copies it. */
-const LONGER_ID = Symbol.for('oncehook.longerId');
-
-type Rule = Pick<AnyPreset, 'id'> & { readonly location: IdLocation };
-
-/** Gives the longer ID to the events of a built-in preset that have a value at this location in their body. */
-export function withLongerId<Preset extends AnyPreset>(preset: Preset, location: IdLocation): Preset {
-  const rule: Rule = Object.freeze({ id: preset.id, location });
-  return Object.freeze({ ...preset, [LONGER_ID]: rule });
-}
-
-/** Whether the preset gives some events a longer ID. */
-export const hasLongerIds = (preset: AnyPreset): boolean => LONGER_ID in preset;
-
-/** The event's longer ID, or `undefined` if it has none. A copy of the preset with another `id` gives none. */
-function longerIdOf(preset: AnyPreset, body: unknown): string | undefined {
-  const rule: Rule | undefined = Reflect.get(preset, LONGER_ID);
-  return rule?.id === preset.id ? idAt({ id: [rule.location] }, {}, body) : undefined;
-}
 
 /** Whether earlier releases may have identified or classified the preset's events differently. */
 export const hasChangedRules = ({ earlierIdRules, batch, classify }: AnyPreset): boolean =>

@@ -1,9 +1,9 @@
-/** The questions of `same-payload.ts` for a dead letter, whose body may not be at hand. */
+/** The questions of `identity/same-payload.ts` for a dead letter, whose body may not be at hand. */
 import { type InboxRow, isExpired, storedType } from '../core/inbox/inbox-row.ts';
 import { correctedToken } from '../core/repair.ts';
 import type { EpochMs } from '../core/time.ts';
-import { bodyHashOf, type DeadLetter, rowKeysOf } from '../keep/dead-letter.ts';
-import { ANY_PAYLOAD, type PayloadVerdict } from './same-payload.ts';
+import { ANY_PAYLOAD, type PayloadVerdict } from '../identity/same-payload.ts';
+import { bodyHashOf, type DeadLetter, rowKeysOf } from './dead-letter.ts';
 
 const nameOf = ({ hasUniqueId, envelope }: Extract<DeadLetter, { readonly kind: 'event' }>): string | undefined =>
   hasUniqueId === true ? ANY_PAYLOAD : envelope.wait?.parked?.payloadName;

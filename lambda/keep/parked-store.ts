@@ -26,8 +26,8 @@ import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import { isStored, type StoredBody, unpackBody } from '../core/queue/envelope.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
-import { parkedItemOf } from '../identity/parked-payload.ts';
 import { type DeadLetter, type DlqName, lacksBody, NO_MESSAGE, readDeadLetter, unreadable } from './dead-letter.ts';
+import { parkedItemOf } from './parked-payload.ts';
 
 /** One parked event or message with one payload. */
 export interface ParkedItem {

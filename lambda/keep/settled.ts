@@ -5,8 +5,8 @@ import type { ListedRow } from '../core/inbox/inbox-record.ts';
 import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';
 import { isDiscardedCopy } from '../core/inbox/message-verdict.ts';
 import type { EpochMs } from '../core/time.ts';
-import { compareWithRow } from '../identity/parked-payload.ts';
 import { type DeadLetter, rowKeysOf } from './dead-letter.ts';
+import { compareWithRow } from './parked-payload.ts';
 import type { ParkedStore } from './parked-store.ts';
 
 /** Returns the dead letters whose own row has their payload, and is finished or has a discard that covers them. */

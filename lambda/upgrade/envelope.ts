@@ -4,6 +4,7 @@
  * Its message carries the ID from that release, and may have no inbox row yet. If the event were processed under that
  * ID, a redelivery, which gets the current ID, would not be recognized as a duplicate.
  */
+
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { inboxKey } from '../core/inbox/inbox-key.ts';
@@ -11,9 +12,10 @@ import { AMBIGUOUS_ID, type InboxRow } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import type { Slot } from '../core/queue/wait-state.ts';
-import { hasChangedRules, hasLongerIds, lookUpLongerId } from '../identity/id-rule.ts';
+import { hasChangedRules, lookUpLongerId } from '../identity/id-rule.ts';
 import type { IdentifiedDelivery } from '../identity/identify.ts';
 import { hasPlaceholder } from '../providers/engine/event-id.ts';
+import { hasLongerIds } from '../providers/engine/longer-id.ts';
 
 /**
  * Whether the envelope's ID or types may come from an earlier version of the ID rule. Whole batches are excluded,
