@@ -1,4 +1,5 @@
 /** The cards that open an event's page: why it is not applied, and how it was corrected. */
+
 import type { VNode } from 'preact';
 import type { EventDetails } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
@@ -8,6 +9,7 @@ import { eventHref } from '../route.ts';
 import { ErrorDetails, MismatchAdvice, OpenCalls } from './error-details.tsx';
 import { MessageLines } from './event-table.tsx';
 import { Card } from './layout.tsx';
+import { ParkAdvice } from './park-advice.tsx';
 import { Status, Time } from './values.tsx';
 
 type Props = { readonly event: EventDetails };
@@ -31,6 +33,7 @@ export function Obstacle({ event }: Props): VNode | null {
         {lastError !== null && <ErrorDetails {...lastError} />}
         <OpenCalls calls={event.openCalls} />
         <MismatchAdvice status={status} error={lastError} />
+        <ParkAdvice {...event} />
       </div>
     </Card>
   );
