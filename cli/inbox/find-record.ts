@@ -1,4 +1,5 @@
 /** Finds the row that `inbox show` or `inbox clear` names, and asks before a table scan. */
+import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
@@ -28,6 +29,9 @@ export async function findRecord(
       return agreeToScan(deployment, options, context);
     });
   if (name.source !== undefined) return find(name.source, name.id);
+  // `dlq list` prints a message's ID without a source.
+  const message = name.id.includes('#') ? await (await deployment.inbox()).read(consumerKey(name.id)) : undefined;
+  if (message !== undefined) return message;
   const event = await requireNamedEvent(await openEventServices(deployment, context.clock), name);
   const { source, eventId } = summaryOf(event);
   return event.inbox ?? find(source, eventId);

@@ -552,6 +552,18 @@ describe('outbox messages', () => {
     expect(shop.api.sent).toEqual(['ledger#evt_2#1', 'ledger#evt_3#1']);
     return 0;
   });
+
+  it('inbox clear with the ID that dlq list prints clears the message, and not its event', async () => {
+    const shop = await aParkingShop();
+    await shop.deploy({ on: { paid: mail('receipt') } });
+    shop.api.fail(() => new Permanent('refused'));
+    await shop.send('evt_2', { customer: 'cus_7' });
+
+    const { code } = await shop.oncehook('inbox', 'clear', 'ledger#evt_2#1', '--reason', 'no effect');
+
+    const rows = [...(await shop.json('inbox show ledger#evt_2#1')), ...(await shop.json('inbox show evt_2'))];
+    expect([code, rows]).toMatchObject([0, [{ status: 'cleared' }, { status: 'processed' }]]);
+  });
 });
 
 describe('steps', () => {
