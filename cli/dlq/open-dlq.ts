@@ -1,3 +1,9 @@
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { forTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
+import { unavailable } from '../base/expected-error.ts';
+import { splitSourceFilter } from '../base/source-filter.ts';
+import { readRows } from '../records/emissions.ts';
 import { type EventServices, openEventServices } from '../records/event-services.ts';
 import type { Context } from '../toolkit/context.ts';
 import { openTarget, type TargetOptions } from '../toolkit/options.ts';
@@ -23,19 +29,48 @@ interface ChoiceScanOptions {
 /** Scans the bucket, and then the messages that only the inbox has. A settled item is omitted unless it is named or discarded. */
 export async function scanChoice(
   services: EventServices,
-  { queue, id, keys }: Pick<DlqChoice, 'queue' | 'id' | 'keys'>,
+  choice: DlqChoice,
   { interruption, access, onDenied }: ChoiceScanOptions,
 ): Promise<ParkedScan> {
+  const { queue, id, keys } = choice;
+  const wholeKeys = await keysOfWholeId(services, choice);
   const narrow: ScanOptions['narrow'] = (items) => {
     if (keys !== undefined) return itemsOf(keys, items);
     // An event's full key selects nothing else.
     const named = itemsOf(id === undefined ? [] : [id], items).filter((item) => item.queue === 'events');
-    return named.length > 0 ? named : items;
+    if (named.length > 0) return named;
+    const whole = itemsOf(wholeKeys, items).filter((item) => item.queue === 'events');
+    return itemsOf(
+      wholeKeys.filter((key) => !isRepairSource(key)),
+      whole,
+    ).length > 0
+      ? whole
+      : items;
   };
   const omitsSettled = access !== 'discard' && (id ?? keys) === undefined;
   const scan = await scanParked(services, { queue, omitsSettled, narrow, interruption });
   if (queue !== undefined && queue !== 'outbox') return scan;
   return { ...scan, ...withHolds(scan, services, interruption, access !== 'redrive', onDenied) };
+}
+
+/**
+ * The keys that `id` has if it is a whole event ID of a deployed source, and those of that event's repairs. If such an event
+ * is parked, no other item needs to be read. There are none if the ID may mean another event: a second one with that ID,
+ * a tenant's, or one that a filter selects.
+ */
+async function keysOfWholeId({ deployment, inbox }: EventServices, choice: DlqChoice): Promise<readonly string[]> {
+  const { id, type, tag, because } = choice;
+  const { source, tenant } = splitSourceFilter(choice);
+  if (id === undefined || (type ?? tag ?? because) !== undefined) return [];
+  if (tenant === undefined && deployment.sourcesWithTenants.some((name) => (source ?? name) === name)) return [];
+  const find = async (): Promise<readonly string[]> => {
+    const repairs = await (await deployment.sequences()).repairSources();
+    const keys = [...deployment.sourceNames, ...new Set(repairs.map(withoutTenant))]
+      .filter((name) => source === undefined || [name, originalSource(name)].includes(source))
+      .map((name) => inboxKey(forTenant(name, tenant), id));
+    return [...(await readRows(inbox, keys)).values()].some(({ row }) => row.isShared) ? [] : keys;
+  };
+  return (await find().catch(unavailable)) ?? [];
 }
 
 /** Opens what the options select. @throws UserError if the deployment lacks the queue, or the bucket of parked work. */

@@ -1,7 +1,7 @@
 /**
  * Selects DLQ messages by ID. Event IDs are unique only within a source, so an ID without its source can match several
  * events. In that case nothing is selected, and the error lists the matches. Detecting this requires reading the whole
- * DLQ first.
+ * DLQ first, unless `open-dlq.ts` finds the ID as the whole ID of a parked event.
  *
  * An ID selects a tenant's message only if the tenant is named, even if there is no other match. A tenant chooses its
  * event IDs, so it can imitate the ID or the key of the event that the operator means.

@@ -5,6 +5,7 @@ import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { hours, milliseconds } from '../../../lambda/core/time.ts';
 import { NO_MESSAGE, readDeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import { aKeeper } from '../../support/history/a-keeper.ts';
+import { noise } from '../../support/history/test-system.ts';
 
 it.each([300, 3000])('dlq list reads each of %i items once, and at most 40 at a time', async (count) => {
   const k = await aKeeper();
@@ -73,3 +74,32 @@ it('the keeper deletes no copy if it runs out of time before it has read every i
 
   expect([k.kept.has(copy), k.clock.now() - startedAt < 50_000]).toEqual([true, true]);
 });
+
+it.each(['discard --reason test --yes --id', 'redrive --yes --id', 'show'])(
+  'dlq %s evt_1 makes at most 100 requests with 3,000 items parked',
+  async (command) => {
+    const k = await aKeeper();
+    await k.deliver('evt_1', 'broken');
+    await k.deliver('large', 'broken', { text: noise(1_500_000) }).then(k.keep);
+    const parked = await k.deployment.parked();
+    const body = { kind: 'inline', bytes: Buffer.from('{}') } as const;
+    for (let n = 0; n < 2998; n += 1) {
+      const envelope = { source: 'shop', eventId: `e${n}`, receivedAt: k.clock.now(), headers: {}, body };
+      const message = { ...NO_MESSAGE, messageId: `m${n}`, body: encodeEnvelope({ ...envelope, types: ['paid'] }) };
+      await parked.put(readDeadLetter('events', message));
+    }
+    const { get, list } = k.objects;
+    let requests = -k.stage.calls.length;
+    k.objects.get = (at) => get(at).finally(() => requests++);
+    k.objects.list = async (...where) => {
+      const keys = await list(...where);
+      requests += Math.max(1, Math.ceil(keys.length / 1000));
+      return keys;
+    };
+
+    const { code, printed } = await k.run(`dlq ${command} evt_1`);
+
+    expect([code, printed.join()]).toEqual([0, expect.stringContaining('evt_1')]);
+    expect(requests + k.stage.calls.length).toBeLessThanOrEqual(100);
+  },
+);

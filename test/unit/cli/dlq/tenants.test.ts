@@ -15,6 +15,7 @@ const sourcesIn = (messages: readonly { body: string }[]) => messages.map(({ bod
 
 describe('parked events of two tenants and of a source without tenants, all with one ID', () => {
   beforeEach(() => {
+    Object.assign(scene.deployment, { sourcesWithTenants: ['bazaar'] });
     for (const source of ['bazaar/acme', 'bazaar/acme2', 'stripe']) park(source);
   });
 
