@@ -4,8 +4,8 @@
  * The result is recorded, so no retry could get past it. Nor may Oncehook make the call again, because the step may have
  * paid before it returned a mail's 429. Only an operator can tell, so only a redrive that accepts the call repeats it.
  *
- * That redrive first deletes the record. Otherwise the old failure would hide a repeat that acts and loses its response.
- * After a crash before the deletion, the event is parked again. After a later one, the call is open like any other.
+ * That redrive first deletes the record (`../accepted-failures.ts`). Otherwise the old failure would hide a repeat that acts
+ * and loses its response.
  *
  * A retry that reuses a step skips its inner steps, so a step also counts as failed if one of those has.
  */
@@ -27,8 +27,6 @@ export interface FailedSteps {
 export interface FailureTracker {
   /** Stops the run, because a step has returned a failure, now or in an earlier run. */
   note(stops: StepStops, step: string, failure: string | undefined): void;
-  /** Deletes the failed records that an operator has accepted. Await its promise, if it has one, before reading a record. */
-  forgetAccepted(stops: StepStops): Promise<unknown> | undefined;
   /** Call after the last step has ended. */
   describe(): FailedSteps | undefined;
 }
@@ -40,12 +38,8 @@ export const failureOfRecord = ({ failure, value, warning }: StepRecord): string
 export function trackFailures(claim: Claim, recorder: StepRecorder): FailureTracker {
   const noted = new Map<string, string>();
   let firstCall: Error | undefined;
-  let forgetting: Promise<unknown> | undefined;
   const failedRecords = () =>
     finishedSteps(Object.fromEntries(recorder.records)).filter(([, record]) => failureOfRecord(record) !== undefined);
-  const found = failedRecords().filter(([step]) => claim.confirmedSteps?.includes(step));
-  // The step around an unmarked inner one may have a successful record. The call would then be skipped, and not repeated.
-  const accepted = found.some(([, { failure, isInner }]) => failure !== undefined || !isInner) ? found : [];
   return {
     note(stops, step, failure) {
       if (failure === undefined || stops.ignores('failed-call')) return;
@@ -54,11 +48,6 @@ export function trackFailures(claim: Claim, recorder: StepRecorder): FailureTrac
       claim.refusedSteps?.add(step);
       firstCall ??= stops.errorFor(failure);
       stops.note('failed-call', `returned ${failure}`);
-    },
-    forgetAccepted(stops) {
-      if (accepted.length === 0 || stops.ignores('failed-call')) return undefined;
-      forgetting ??= Promise.all(accepted.map(([step]) => recorder.forget(step)));
-      return forgetting;
     },
     describe() {
       const isOuter = (step: string): boolean => recorder.records.get(step)?.isInner !== true;
