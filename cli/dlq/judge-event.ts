@@ -1,26 +1,28 @@
 /** Decides whether a parked event may be redriven. An event has risks that its park reason and its row do not show. */
 
 import { hasUniqueIds } from '../../lambda/authoring/unique-ids.ts';
+import { isDiscarded } from '../../lambda/core/inbox/claim-verdict.ts';
 import { isBeforeCutover, isParkedForCutover } from '../../lambda/core/inbox/cutover.ts';
 import { type DedupWindow, mayBeForgotten, type ReadWindows } from '../../lambda/core/inbox/dedup-window.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
+import { type InboxRow, isExpired, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { Risk } from '../../lambda/core/risks.ts';
-import { hasTypeOf } from '../../lambda/identity/shared-id.ts';
+import { hasRunAsSecond, hasTypeOf } from '../../lambda/identity/shared-id.ts';
 import { isFromExpiredBatch } from '../../lambda/work/split-batch.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { unavailable } from '../base/expected-error.ts';
+import { hasForgottenMessages } from '../records/forgotten-messages.ts';
 import { type RedriveOverrides, type RedriveVerdict, redriveVerdict } from './redrive-verdict.ts';
 import type { DlqChoice } from './select-messages.ts';
 
 export interface JudgeDeps {
-  readonly inbox: Pick<OperatorInbox, 'read'>;
+  readonly inbox: Pick<OperatorInbox, 'read' | 'readMany'>;
   readonly clock: Pick<Clock, 'now'>;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
   readonly window: DedupWindow | undefined;
@@ -45,15 +47,19 @@ interface ParkedEvent {
   readonly hasTied: boolean;
 }
 
+type Skipped = 'before-cutover' | 'discarded' | 'expired-batch' | 'first-parked' | 'first-unsettled' | 'retry-of-first';
+
 export async function judgeEvent(
   deps: JudgeDeps,
   { envelope, rowKey, risks: parked, hasTied }: ParkedEvent,
   options: RedriveOverrides & Pick<DlqChoice, 'id' | 'keys'>,
   { readWindows, isFirstUnsettled, mayDropRetries }: RunChecks,
-): Promise<
-  RedriveVerdict | { readonly kind: 'before-cutover' | 'expired-batch' | 'first-unsettled' | 'retry-of-first' }
-> {
-  const isRetry = await isRetryOfFirst(deps, envelope);
+): Promise<RedriveVerdict | { readonly kind: Skipped }> {
+  const first = await findRetriedRow(deps, envelope, rowKey);
+  const isRetry = first !== undefined;
+  // The worker would continue the first event, and so undo what an operator has decided about it.
+  if (isRetry && isDiscarded(first, envelope.receivedAt)) return { kind: 'discarded' };
+  if (isRetry && first.operatorPark?.isCurrent === true) return { kind: 'first-parked' };
   // A refusal needs no further read. The age is judged below, because a corrected `parkBefore` can lift it.
   const others = parked.filter((risk) => risk !== 'age' && !(isRetry && risk === 'ambiguous-id'));
   const early = redriveVerdict(others, options);
@@ -69,6 +75,7 @@ export async function judgeEvent(
   const isOld =
     (parked.includes('age') && !needsCorrectedTime) ||
     (await mayBeUnknownToInbox(deps, envelope, rowKey, readWindows)) ||
+    (await wouldRepeatMessages(deps, envelope, rowKey, readWindows)) ||
     (options.processExpired === true && (await isRepairOfForgottenEvent(deps, envelope)));
   // The row of the first event with a shared ID may have expired too, and the worker would then see no doubt.
   const doubt: readonly Risk[] = isOld && envelope.sharedId !== undefined && !isRetry ? ['ambiguous-id'] : [];
@@ -91,13 +98,18 @@ export async function judgeEvent(
   return verdict;
 }
 
-/** Whether the worker will treat a doubtful second event as a retry of the first, whatever the operator accepts. */
-async function isRetryOfFirst({ deployment, inbox, clock }: JudgeDeps, envelope: Envelope): Promise<boolean> {
-  if (envelope.sharedId === undefined) return false;
+/** The row of the first event, if the worker will treat a doubtful second one as its retry, whatever the operator accepts. */
+async function findRetriedRow(
+  { deployment, inbox, clock }: JudgeDeps,
+  envelope: Envelope,
+  rowKey: string,
+): Promise<InboxRow | undefined> {
+  if (envelope.sharedId === undefined) return undefined;
   const source = (await deployment?.sources().catch(unavailable))?.get(withoutTenant(envelope.source));
-  if (source === undefined || !hasUniqueIds(source)) return false;
+  if (source === undefined || !hasUniqueIds(source)) return undefined;
   const first = (await inbox.read(inboxKey(envelope.source, envelope.sharedId)))?.row;
-  return first !== undefined && !isExpired(first, clock.now()) && hasTypeOf(envelope, first);
+  if (first === undefined || isExpired(first, clock.now()) || !hasTypeOf(envelope, first)) return undefined;
+  return hasRunAsSecond((await inbox.read(rowKey))?.row) ? undefined : first;
 }
 
 /** Compares the event with the deployed `parkBefore`. `undefined` without the option, whose removal proves nothing. */
@@ -123,6 +135,19 @@ const mayBeUnknownToInbox = async (
   !isRepairSource(envelope.source) &&
   (await mayBeForgotten(envelope, clock.now(), window, readWindows)) &&
   (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
+
+/** Whether this is a parked replay, and the consumer has forgotten the messages that the event emitted before. */
+async function wouldRepeatMessages(
+  deps: JudgeDeps,
+  envelope: Envelope,
+  key: string,
+  readWindows: ReadWindows,
+): Promise<boolean> {
+  const { inbox, clock, window } = deps;
+  if (window === undefined || !(await mayBeForgotten(envelope, clock.now(), window, readWindows))) return false;
+  const event = await inbox.read(key);
+  return event?.row.wasCleared === true && !isFinished(event.row) && hasForgottenMessages(deps, event);
+}
 
 /** Whether the worker would park a repair as `expired`. Without the override, that decision is left to the worker. */
 const isRepairOfForgottenEvent = async ({ inbox }: JudgeDeps, { source, eventId }: Envelope): Promise<boolean> =>

@@ -8,6 +8,7 @@ import { matchesSource, splitSourceFilter } from '../base/source-filter.ts';
 import { readEmissionsOfDiscarded } from '../records/emissions.ts';
 import { type EventName, eventNameOf, withEventArguments } from '../records/event-arguments.ts';
 import { isOwnSource } from '../records/find-event.ts';
+import { repeatMessagesOption } from '../records/forgotten-messages.ts';
 import { listInbox, sampleInbox } from '../records/list-rows.ts';
 import {
   countByKind,
@@ -24,7 +25,6 @@ import { openTarget, tenantOption, wholeNumber, withTargetOptions } from '../too
 import { readOnly } from '../toolkit/read-only.ts';
 import { type ClearOptions, clear } from './clear-command.ts';
 import { agreeToScan, findRecord, type ScanOptions } from './find-record.ts';
-import { repeatMessagesOption } from './forgotten-messages.ts';
 
 const MAX_LIMIT = 1_000_000;
 

@@ -8,7 +8,9 @@
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { isPlaceholder, mayBePlaceholder, PLACEHOLDER_WAIT } from '../authoring/placeholder.ts';
 import type { Source } from '../authoring/source.ts';
-import { isFinished } from '../core/inbox/inbox-row.ts';
+import type { InboundEvent } from '../core/event.ts';
+import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';
+import { stateOf } from '../core/inbox/row-state.ts';
 import type { Clock } from '../core/ports.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { type EpochMs, plus } from '../core/time.ts';
@@ -36,18 +38,26 @@ export async function checkPlaceholder(
   envelope: QueuedEnvelope,
 ): Promise<PlaceholderVerdict> {
   const { parked, accepted, notBefore, lineage } = envelope.wait;
-  // A redrive or a replay may be all that is left to finish the row.
-  if (!mayBePlaceholder(source, envelope) || (parked ?? accepted) !== undefined) return PROCEED;
+  if (!mayBePlaceholder(source, envelope)) return PROCEED;
   const opened = await deps.open(source, envelope);
   if (opened.kind !== 'event' || !isPlaceholder(source, opened.event)) return PROCEED;
-  if (notBefore === undefined) return { kind: 'wait', until: plus(deps.clock.now(), PLACEHOLDER_WAIT) };
+  const isResent = (parked ?? accepted) !== undefined;
+  if (notBefore === undefined && !isResent) return { kind: 'wait', until: plus(deps.clock.now(), PLACEHOLDER_WAIT) };
 
   // A row keeps the type of its first claim.
   const row = await deps.readRow(opened.event.key);
   if (row === undefined || envelope.types.includes(row.type)) return PROCEED;
+  // A redrive or a replay may be all that is left to finish the row, unless the content is still at work on it.
+  if (isResent) return isContentPending(row, opened.event) ? { kind: 'drop', isFinished: false } : PROCEED;
   // The message that replaces a failed redrive has no `parked`, but its lineage began when that redrive was sent.
   if (row.redrivenAt !== undefined && row.redrivenAt === lineage?.since) return PROCEED;
   const openAll = () => deps.open(source, { ...envelope, itemIndex: 'all' });
   if (await wasTakenByPlaceholder(source, row, opened.event, openAll)) return PROCEED;
   return { kind: 'drop', isFinished: isFinished(row) };
 }
+
+const isContentPending = (row: InboxRow, placeholder: InboundEvent): boolean =>
+  row.fingerprint !== undefined &&
+  row.fingerprint.digest !== placeholder.fingerprint?.digest &&
+  !isFinished(row) &&
+  !['discarded', 'cleared'].includes(stateOf(row));

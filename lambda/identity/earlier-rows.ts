@@ -16,7 +16,7 @@ import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { AMBIGUOUS_ID, type InboxRow, isExpired, isFinished } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';
-import { hasTypeOf } from './shared-id.ts';
+import { hasRunAsSecond, hasTypeOf } from './shared-id.ts';
 
 export type EarlierVerdict =
   | { readonly kind: 'process' }
@@ -54,11 +54,10 @@ export async function checkEarlierIds(
 
   const matches: { readonly kind: 'duplicate' | 'continue' | 'ambiguous'; readonly row: InboxRow }[] = [];
   const first = event.sharedId === undefined ? undefined : await read(inboxKey(event.source, event.sharedId));
-  if (first !== undefined)
-    matches.push({
-      kind: hasUniqueIds === true && hasTypeOf(event, first) ? asSameEvent(first) : 'ambiguous',
-      row: first,
-    });
+  if (first !== undefined) {
+    if (hasUniqueIds !== true || !hasTypeOf(event, first)) matches.push({ kind: 'ambiguous', row: first });
+    else if (!hasRunAsSecond(await read(event.key))) matches.push({ kind: asSameEvent(first), row: first });
+  }
   for (const earlier of event.earlierIds ?? []) {
     const row = await read(inboxKey(event.source, earlier.eventId));
     if (row === undefined) continue;

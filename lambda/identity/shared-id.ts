@@ -99,6 +99,12 @@ export function sharedIdError({ fingerprint }: InboundEvent): FailureSummary {
 export const hasTypeOf = ({ types }: Pick<InboundEvent, 'types'>, row: InboxRow): boolean =>
   types.map(storedType).includes(row.type);
 
+/** Whether an operator has let a second event run under its own ID, and it has not finished. `uniqueIds` does not undo that. */
+export const hasRunAsSecond = (own: InboxRow | undefined): boolean =>
+  own !== undefined &&
+  !isFinished(own) &&
+  (Object.keys(own.steps).length > 0 || (own.redrivenAt !== undefined && own.ambiguity === undefined));
+
 /** Whether a placeholder's attempt is running on the row, so that its content must wait, or it could commit first. */
 export const awaitsPlaceholder = ({ fingerprint }: InboundEvent, row: InboxRow, now: EpochMs): boolean =>
   row.type === fingerprint?.placeholderType && stateOf(row, { now }) === 'running';

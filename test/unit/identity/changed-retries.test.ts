@@ -11,7 +11,7 @@ import { addTo, CURRENT, type Runtime } from '../../support/releases/two-release
 const payment = (n: number, more: object = {}): Sent => ({ body: { id: 'e1', type: 'paid', n, ...more } });
 const DISCARD = 'dlq discard --all --reason test --yes';
 
-async function aTill(options: object = {}) {
+async function aTill(options: object = {}, stack?: { isOff: boolean }) {
   /** The amount of each charge, by its idempotency key. */
   const charges = new Map<string, number>();
   const api = { crashes: false, isDown: false };
@@ -27,7 +27,7 @@ async function aTill(options: object = {}) {
     on: { '*': handle },
     ...options,
   });
-  const h = await oneSource(define({}));
+  const h = await oneSource(define({}), stack);
   return {
     ...h,
     api,
@@ -96,6 +96,51 @@ it('a retry message that has crashed does not run the handler again', async () =
   expect(h.queues.receive(EVENTS, 720_000)).toBeDefined();
 
   expect(await h.result()).toEqual(applied(0));
+});
+
+it('without history, a second event can be applied once the crashed first one is cleared, as the refusal says', async () => {
+  const h = await aTill({}, { isOff: true });
+  await h.crash(payment(100));
+  await h.send(h.current, payment(7));
+  expect((await h.run(DISCARD)).notes).toContain('inbox clear');
+
+  expect((await h.run('inbox clear shop e1 --reason lost --yes')).code).toBe(0);
+
+  expect((await h.run('dlq redrive --all --process-ambiguous --yes')).code).toBe(0);
+  expect(await h.result()).toEqual(applied(7));
+});
+
+describe('once the source has uniqueIds', () => {
+  it.each([
+    ['parked', 'which an operator has parked'],
+    ['discarded', 'it was discarded'],
+  ])('a retry does not restart a first event that an operator has %s', async (state, skipped) => {
+    const h = await aTill();
+    h.api.isDown = true;
+    await h.send(h.current, payment(100), payment(100, { attempt: 2 }));
+    await h.run('events park shop e1 --reason wrong --yes');
+    if (state === 'discarded') await h.run('dlq discard --because operator --reason wrong --yes');
+    h.api.isDown = false;
+    const unique = h.setUniqueIds();
+
+    const { code, printed } = await h.run('dlq redrive --because ambiguous-id --yes');
+
+    expect([code, printed, (await h.result(unique)).applied]).toEqual([2, [expect.stringContaining(skipped)], 0]);
+  });
+
+  it.each([0, 21])('a second event that was accepted, and has failed for %i hours, is still applied', async (wait) => {
+    const h = await aTill();
+    await h.send(h.current, payment(100), payment(7));
+    h.api.isDown = true;
+    await h.run('dlq redrive --all --process-ambiguous --yes');
+    await h.current.pass(hours(wait));
+    h.api.isDown = false;
+    const unique = h.setUniqueIds();
+
+    for (const flag of ['', ' --process-ambiguous']) await h.run(`dlq redrive --all --yes${flag}`).then(unique.work);
+
+    expect([await h.result(unique), h.charged()]).toEqual([applied(107), [100, 7]]);
+  });
 });
 
 it('a second event can be discarded together with the parked first one', async () => {

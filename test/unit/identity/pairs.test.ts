@@ -1,10 +1,18 @@
 /** Pairs of deliveries with one ID. They are invented from vendors' pages and public reports, and none is a capture. */
+
 import { describe, expect, it } from 'vitest';
 import { seconds, toIso } from '../../../lambda/core/time.ts';
-import { hmac } from '../../../lambda/oncehook.ts';
+import { type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
-import { applied, type Definition, oneSource, SECOND_PARKED, type Sent } from '../../support/releases/one-source.ts';
+import {
+  applied,
+  count,
+  type Definition,
+  oneSource,
+  SECOND_PARKED,
+  type Sent,
+} from '../../support/releases/one-source.ts';
 import type { Runtime } from '../../support/releases/two-releases.ts';
 
 const NOW = createManualClock().now();
@@ -299,4 +307,21 @@ describe.each(['the previous release', '0.23.1'])('after %s applied the first de
       await upgrade(['', (r) => r.hmac({ ...SHOP, batch: '$' }), { body: [one] }, { body: [other, one] }]),
     ).toEqual(applied(2));
   });
+});
+
+it("a redriven placeholder leaves its failing content's row and steps alone", async () => {
+  const api = { isDown: true, calls: 0 };
+  const messages: Handler = async (event, work) => {
+    await work.step('reply', async () => void api.calls++);
+    return api.isDown ? Promise.reject(new Error('down')) : count(event, work);
+  };
+  const h = await oneSource((r) => ({ provider: r.meta(), on: { messages } }));
+  const lost = h.redefine((r) => ({ provider: r.meta(), unhandled: 'park', on: { statuses: count } }));
+  await h.send(lost, PLACEHOLDER).then(() => lost.pass(seconds(120)));
+  await h.send(h.current, CONTENT);
+
+  await h.run('dlq redrive --all --yes').then(h.current.work);
+  api.isDown = false;
+
+  expect([await h.result(), api.calls]).toEqual([applied(1), 1]);
 });

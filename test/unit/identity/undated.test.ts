@@ -3,7 +3,7 @@ import { toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aMailer, mail } from '../../support/history/a-mailer.ts';
-import { DATED } from '../../support/history/a-shared-id.ts';
+import { broken, DATED } from '../../support/history/a-shared-id.ts';
 import { applied, count, type Definition, oneSource, type Sent } from '../../support/releases/one-source.ts';
 
 const DONE: Sent = { body: { type: 'bot.done' } };
@@ -140,6 +140,26 @@ describe('an event without a time whose message the consumer has applied', () =>
     await m.payAs('ann', 'e1').then(() => m.pass(2));
 
     expect([m.api.sent.length, m.messageOutcomes.at(-1)?.kind]).toEqual([1, 'duplicate']);
+  });
+
+  it('needs --process-expired for the redrive of a replay that was parked until after the dedup window', async () => {
+    const m = await onDay(12);
+    const deploy = (paid: Handler) =>
+      m.deploySources(defineSources({ ledger: { provider: hmac(SHOP), on: { paid } } }));
+    deploy(broken);
+    await m.run('events replay ledger e1 --reason test --yes').then(() => m.pass(2));
+    await m.passDays(3);
+    deploy(mail('receipt'));
+    const redrive = async (flag: string) => {
+      const { code } = await m.run(`dlq redrive --all --yes${flag}`);
+      await m.pass(2);
+      return [code, m.api.sent.length];
+    };
+
+    expect([await redrive(''), await redrive(' --process-expired')]).toEqual([
+      [2, 1],
+      [0, 2],
+    ]);
   });
 
   it.each(COMMANDS)('needs --repeat-messages for %s after the dedup window', async (command) => {

@@ -4,15 +4,17 @@
  */
 import { Option } from 'commander';
 import { AGE_MARGIN, mayBeForgotten, shareRead } from '../../lambda/core/inbox/dedup-window.ts';
+import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
 import { once } from '../../lambda/core/once.ts';
 import { days, plus } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { unavailable } from '../base/expected-error.ts';
-import type { EventServices } from '../records/event-services.ts';
-import { messageIdsOf, readConsumerRows } from '../records/messages.ts';
 import { deployedWindow } from '../toolkit/deployed-window.ts';
+import { readRows } from './emissions.ts';
+import type { EventServices } from './event-services.ts';
+import { messageIdsOf } from './messages.ts';
 
 type Services = Pick<EventServices, 'deployment' | 'inbox' | 'clock'>;
 
@@ -38,13 +40,26 @@ export function createRepeatsMessages(
   const readWindow = once(() => deployment.inspection().then(deployedWindow).catch(unavailable));
   const readWindows = shareRead(inbox.readWindows);
   return async (event) => {
-    const ids = messageIdsOf({ record: undefined, inbox: event });
-    if (repeatMessages === true || ids.length === 0) return false;
+    if (repeatMessages === true || idsOf(event).length === 0) return false;
     // An unknown window may be the shortest one.
     if (!(await mayBeForgotten(event.row, clock.now(), (await readWindow()) ?? days(1), readWindows))) return false;
-    const rows = [...(await readConsumerRows(services, ids)).values()];
-    return rows.filter(({ row }) => !isExpired(row, plus(clock.now(), AGE_MARGIN))).length < ids.length;
+    return hasForgottenMessages(services, event);
   };
+}
+
+const idsOf = (event: InboxRecord): readonly string[] => messageIdsOf({ record: undefined, inbox: event });
+
+/** For an event that is older than the dedup window: whether the consumer lacks the row of one of its messages. */
+export async function hasForgottenMessages(
+  {
+    inbox,
+    clock,
+  }: { readonly inbox: Pick<Services['inbox'], 'readMany'>; readonly clock: Pick<Services['clock'], 'now'> },
+  event: InboxRecord,
+): Promise<boolean> {
+  const keys = idsOf(event).map(consumerKey);
+  const rows = [...(await readRows(inbox, keys)).values()];
+  return rows.filter(({ row }) => !isExpired(row, plus(clock.now(), AGE_MARGIN))).length < keys.length;
 }
 
 /** @throws UserError if applying the event again could repeat a message. */
