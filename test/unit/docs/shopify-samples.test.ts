@@ -15,7 +15,7 @@ function sampleOf(type: string, id = 'e1') {
 }
 
 it('keeps the later of two updates of a product within one second, which arrives first', async () => {
-  const blocks = sectionOf('docs/guides/ordering.md', 'Keep the newest version with `order`').split('```');
+  const blocks = sectionOf('docs/guides/ordering.md', 'Ties').split('```');
   const code = blocks.find((block) => block.includes("headers['x-shopify-triggered-at']"))?.replace(/^ts/, '') ?? '';
   const { rule } = runSample<{ rule: EventRule }>(code);
   const sources = defineSources({ shop: { provider: shopify(), on: { 'products/update': rule } } });
