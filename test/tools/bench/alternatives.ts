@@ -58,9 +58,9 @@ printHeading('', ['**Oncehook**', 'Powertools', 'check, then act', 'bare calls']
 
 const response = await measureResponseTimes(programs, aws, limitMs);
 for (const [name, setting, budgets] of [
-  ['byDefault', 'default settings', ['≤ 0.85', '≤ 1.3', '≤ 1.1']],
-  ['oncehook', 'history off', ['≤ 0.8', '≤ 1.1', '≤ 1.1']],
-  ['withEffects', 'with effects', ['≤ 1.15', '≤ 1.3', '≤ 1.1']],
+  ['byDefault', 'default settings', ['≤ 0.85', '≤ 1.1', '≤ 1.3', '≤ 1.1']],
+  ['oncehook', 'history off', ['≤ 0.8', '≤ 1.1', '≤ 1.1', '≤ 1.1']],
+  ['withEffects', 'with effects', ['≤ 1.15', '≤ 1.1', '≤ 1.3', '≤ 1.1']],
 ] as const) {
   for (const [n, kind] of KINDS.entries()) {
     const what = `${setting}, ${kind}: response time, with ${DELAY_MS} ms added to each request`;
@@ -107,14 +107,21 @@ for (const [kind, budget] of [
 }
 
 const cold = await measureColdStarts(programs, aws, limitMs);
-for (const [kind, what, budget] of [
-  ['start', 'history off, cold start: load and first response', '≤ 1.1'],
-  ['first', 'first response alone', ''],
+for (const [kind, what] of [
+  ['first', 'history off, cold start: first response alone'],
+  ['start', 'load and first response'],
 ] as const) {
   const ofBare = `1 (${cold.values[`bare ${kind}`].toFixed(0)} ms)`;
   row(what, '', (name) => (name === 'bare' ? ofBare : formatRatio(cold.ratios[`${name} ${kind}`])));
-  timedRow('÷ Powertools', budget, formatRatio(cold.ratios[`oncehook ${kind} ÷ Powertools`]));
-  timedRow('with default settings ÷ Powertools', budget, formatRatio(cold.ratios[`byDefault ${kind} ÷ Powertools`]));
+  timedRow('÷ Powertools', '', formatRatio(cold.ratios[`oncehook ${kind} ÷ Powertools`]));
+  timedRow('with default settings ÷ Powertools', '', formatRatio(cold.ratios[`byDefault ${kind} ÷ Powertools`]));
+}
+for (const [name, setting] of [
+  ['oncehook', 'history off'],
+  ['byDefault', 'default settings'],
+] as const) {
+  const ratio = formatRatio(cold.ratios[`${name} ÷ with a secret`]);
+  timedRow(`${setting}, cold start ÷ Powertools with its secret in Secrets Manager`, '≤ 1.05', ratio);
 }
 
 if (values.baseline !== undefined) {

@@ -5,6 +5,8 @@
  * is exact. Units are ignored, and so is a remark in parentheses after the result.
  */
 
+import { IS_SMALLEST } from './smallest.ts';
+
 /** `varies` marks a result that depends on the machine or on chance, such as a real time or the size of a heap. */
 export type Row = readonly [measure: string, budget: string, result: string, varies?: 'varies'];
 
@@ -43,7 +45,7 @@ export function printHeading(title: string, results: readonly string[] = ['Measu
  * @param others Further columns, to which the budget does not apply.
  */
 export function printRow([measure, budget, result, varies]: Row, others: readonly string[] = []): void {
-  const isMissed = !isWithin(budget, result);
+  const isMissed = !IS_SMALLEST && !isWithin(budget, result);
   if (isMissed && varies === undefined) process.exitCode = 1;
   const mark = varies === undefined ? '**FAILED**' : '**over budget**';
   print([measure, budget, isMissed ? `${result} ${mark}` : result, ...others]);

@@ -6,7 +6,7 @@ import { startSide } from './side.ts';
 import { eventsFor, inTurn, type SideName, toBare, toPowertools } from './sides.ts';
 
 const KINDS = ['start', 'first'] as const;
-type Figure = `${SideName | 'byDefault'} ${(typeof KINDS)[number]}`;
+type Figure = `${SideName | 'byDefault' | 'powertoolsSecret'} ${(typeof KINDS)[number]}`;
 
 /**
  * Measures the CPU time of a fresh process: for loading the function plus its first response, and for that response
@@ -22,7 +22,7 @@ export async function measureColdStarts(programs: Programs, aws: AwsStub, limitM
     limitMs,
     async (round) => {
       const times: Partial<Record<Figure, number>> = {};
-      for (const name of ['byDefault', ...inTurn(round)] as const) {
+      for (const name of ['byDefault', 'powertoolsSecret', ...inTurn(round)] as const) {
         const fresh = startSide(programs[name]);
         const { loadMs, cpuMs } = await fresh.run(eventsFor(name, 1, like));
         times[`${name} start`] = loadMs + cpuMs;
@@ -31,7 +31,12 @@ export async function measureColdStarts(programs: Programs, aws: AwsStub, limitM
       }
       return times as Record<Figure, number>;
     },
-    { ...toBare(KINDS), ...toPowertools(KINDS, ['byDefault', 'oncehook']) },
+    {
+      ...toBare(KINDS),
+      ...toPowertools(KINDS, ['byDefault', 'oncehook']),
+      'byDefault ÷ with a secret': ['byDefault start', 'powertoolsSecret start'],
+      'oncehook ÷ with a secret': ['oncehook start', 'powertoolsSecret start'],
+    },
     FINE,
   );
 }

@@ -21,6 +21,7 @@ import { CONFIG, TABLES } from '../../support/config.ts';
 import { clientOf, createHistoryStore } from '../../support/history/store.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
+import { sized } from './smallest.ts';
 
 /** Each customer has one event of 1 KB. Every batch was queued, and so also has a body in the bucket. */
 async function withEvents(size: number, perBody: number) {
@@ -102,11 +103,11 @@ async function withEvents(size: number, perBody: number) {
   return { deployment, requests };
 }
 
-console.log('| Events per delivery | Selection | Events | DynamoDB requests | S3 requests | Time |');
+console.log('\n| Events per delivery | Selection | Events | DynamoDB requests | S3 requests | Time |');
 console.log('| --- | --- | --- | --- | --- | --- |');
 for (const perBody of [1, 10]) {
   for (const flag of ['--tag', '--payload-value']) {
-    for (const size of [2000, 20_000]) {
+    for (const size of [2000, 20_000].map(sized)) {
       const { deployment, requests } = await withEvents(size, perBody);
       const notes: string[] = [];
       const context = {

@@ -8,6 +8,7 @@ import { repeat } from './repeat.ts';
 import { DELAY_MS } from './response-times.ts';
 import { startSide } from './side.ts';
 import { toPowertools } from './sides.ts';
+import { sized } from './smallest.ts';
 
 /** The invoice lines that give each size, and the events of a round. */
 export const BODIES = {
@@ -24,7 +25,7 @@ const NAMES = ['byDefault', 'oncehook', 'powertools'] as const;
 type Figure<Name extends string> = `${Name} ${(typeof KINDS)[number]}`;
 
 /** Rounds before the measurement, in which V8 optimizes the hot code. */
-const WARM_UP_ROUNDS = 10;
+const WARM_UP_ROUNDS = sized(10);
 
 /** Measures the response time and the CPU time of a new event with this body, in milliseconds. */
 export async function measureBody(programs: Programs, aws: AwsStub, limitMs: number, size: keyof typeof BODIES) {

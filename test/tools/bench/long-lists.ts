@@ -3,6 +3,7 @@ import { list } from './events.ts';
 import type { Programs } from './programs.ts';
 import { repeat } from './repeat.ts';
 import { type Side, startSide } from './side.ts';
+import { sized } from './smallest.ts';
 
 export const LENGTHS = [1, 100, 1000, 5000] as const;
 type Length = (typeof LENGTHS)[number];
@@ -31,7 +32,7 @@ export async function measureLongLists(programs: Programs, aws: AwsStub, limitMs
   const work = startSide(programs.workLists);
 
   async function measure(length: Length): Promise<readonly [number, number]> {
-    const lists = Array.from({ length: Math.ceil(LEAST_EVENTS / length) }, () => list(length));
+    const lists = Array.from({ length: Math.ceil(LEAST_EVENTS / length) }, () => list(Math.ceil(sized(length))));
     const { cpuMs } = await receive.run(lists);
     const events = lists.length * length;
     return [cpuMs / events, (await workThrough(work, aws)) / events];

@@ -6,8 +6,9 @@ import { defineSources, forward, stripe } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { isProbe, startRoute } from '../../support/route-server.ts';
 import { printHeading, printRow } from './budget.ts';
+import { sized } from './smallest.ts';
 
-const EVENTS = 1000;
+const EVENTS = sized(1000);
 const MINUTE_MS = 60_000;
 
 const route = await startRoute((response, _count, request) =>

@@ -10,6 +10,7 @@ import { ambient, fromPg, postgres, schemaSql } from '../../../lambda/postgres.t
 import { aForwardedRequest, SECRET, summaryOf } from '../../support/postgres/ambient/forwarded.ts';
 import { hasServers, startServers, urlOf } from '../../support/postgres/servers.ts';
 import { printHeading, printRow, type Row } from './budget.ts';
+import { sized } from './smallest.ts';
 
 const CREDIT = 'update accounts set balance = balance + 1';
 const NOT_COUNTED = /^(begin|set local|savepoint|release|commit|rollback)/;
@@ -55,7 +56,7 @@ async function measure(pool: Pool): Promise<readonly Row[]> {
     for (let n = 0; n < 5; n += 1) await pool.query('select').then(() => collectGarbage());
     return process.memoryUsage().heapUsed;
   };
-  const [early, late] = [await heapAfter(1000), await heapAfter(10_000)];
+  const [early, late] = [await heapAfter(sized(1000)), await heapAfter(sized(10_000))];
   return [
     ['most statements added, without / with `serialize`', '≤ 2 / ≤ 3', `${most.plain} / ${most.serialized}`],
     ['all round trips for a route with ten queries', '≤ 24', String(tenQueryTrips)],

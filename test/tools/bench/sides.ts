@@ -8,7 +8,7 @@ export type SideName = (typeof SIDES)[number];
 
 /** @param like The requests that Oncehook sent for one event. The `bare` side sends copies of them. */
 export const eventsFor = (
-  name: SideName | 'byDefault' | 'withEffects',
+  name: SideName | 'byDefault' | 'withEffects' | 'powertoolsSecret',
   count: number,
   like: readonly Sent[],
 ): object[] => Array.from({ length: count }, () => (name === 'bare' ? inputsLike(like) : invoicePaid()));

@@ -5,12 +5,13 @@ import type { Programs } from './programs.ts';
 import { FINE, repeat } from './repeat.ts';
 import { type Side, startSide } from './side.ts';
 import { eventsFor, inTurn, SIDES, type SideName, toBare, toPowertools } from './sides.ts';
+import { sized } from './smallest.ts';
 
 const KINDS = ['new', 'duplicate'] as const;
 type Figure = `${SideName} ${(typeof KINDS)[number]}`;
 
 /** The number of warm-up events, enough for V8 to optimize the hot code. */
-export const WARM_UP = 300;
+export const WARM_UP = sized(300);
 /** Events per side and round. */
 export const EVENTS_PER_ROUND = 10;
 

@@ -3,6 +3,7 @@ import type { Handler } from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
 import { printHeading, printRow } from './budget.ts';
 import { repeat } from './repeat.ts';
+import { IS_SMALLEST } from './smallest.ts';
 
 const MIB = 1024 * 1024;
 
@@ -36,7 +37,10 @@ for (const [shape, bodyOf] of Object.entries(BODIES)) {
     large: await measureMs(large, 1),
     keys: await measureMs(large, 90),
   });
-  const { ratios, values } = await repeat(10_000, round, { size: ['large', 'scaled'], keys: ['keys', 'large'] });
+  const { ratios, values } = await repeat(IS_SMALLEST ? 0 : 10_000, round, {
+    size: ['large', 'scaled'],
+    keys: ['keys', 'large'],
+  });
   const perByte = `${ratios.size.middle.toFixed(2)} (${values.large.toFixed(0)} ms)`;
   printRow([`${shape}: time per byte, 4 MiB ÷ 256 KiB`, '≤ 2', perByte, 'varies']);
   printRow([`${shape}: 90 keys ÷ one key, at 4 MiB`, '≤ 2', ratios.keys.middle.toFixed(2), 'varies']);

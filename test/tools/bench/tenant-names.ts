@@ -10,6 +10,7 @@ import { toApiEvent } from '../../support/api-event.ts';
 import { CONFIG } from '../../support/config.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { printHeading, printRow } from './budget.ts';
+import { sized } from './smallest.ts';
 
 const LOOKUPS: Readonly<Record<string, FindTenant>> = {
   'unknown names': () => undefined,
@@ -50,7 +51,7 @@ for (const [what, findTenant] of Object.entries(LOOKUPS)) {
     }
     return heapBytes();
   };
-  const [few, many] = [await heapAfter(10_000), await heapAfter(100_000)];
+  const [few, many] = [await heapAfter(sized(10_000)), await heapAfter(sized(100_000))];
   const sizes = [many, few].map((bytes) => `${(bytes / 1e6).toFixed(1)} MB`).join(' ÷ ');
   printRow([`heap for 100,000 ${what} ÷ 10,000`, '≤ 1.2', `${(many / few).toFixed(2)} (${sizes})`, 'varies']);
 }

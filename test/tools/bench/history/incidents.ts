@@ -23,6 +23,7 @@ import { HISTORY_CONFIG } from '../../../support/history-table.ts';
 import { createManualClock, T0 } from '../../../support/manual-clock.ts';
 import { createMemoryBodies } from '../../../support/memory-bodies.ts';
 import { printHeading, printRow } from '../budget.ts';
+import { sized } from '../smallest.ts';
 
 type Store = ReturnType<typeof createHistoryStore>;
 
@@ -140,7 +141,7 @@ async function measureIncident(size: number) {
   return { failed, messages, first, later, roundsPerRepair: (many.rounds - few.rounds) / 400 };
 }
 
-const [small, large] = [await measureIncident(1000), await measureIncident(10_000)];
+const [small, large] = [await measureIncident(1000), await measureIncident(sized(10_000))];
 const shown = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 2 });
 const report = (measure: string, budget: string, pick: (counts: typeof small) => number): void =>
   printRow([measure, budget, shown(pick(large))], [shown(pick(small))]);

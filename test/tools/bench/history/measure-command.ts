@@ -4,6 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { createHistoryStore } from '../../../support/history/store.ts';
 import { printHeading, printRow } from '../budget.ts';
+import { sized } from '../smallest.ts';
 
 type Store = ReturnType<typeof createHistoryStore>;
 
@@ -31,10 +32,8 @@ async function measureQueuing(line: string, store: Store, size: number) {
 
 /** Prints the command's requests and memory. @param withEvents Creates tables in which it selects `size` events. */
 export async function reportCommand(line: string, withEvents: (size: number) => Store): Promise<void> {
-  const [small, large] = [
-    await measureQueuing(line, withEvents(1000), 1000),
-    await measureQueuing(line, withEvents(10_000), 10_000),
-  ];
+  const measureAt = (size: number) => measureQueuing(line, withEvents(size), size);
+  const [small, large] = [await measureAt(sized(1000)), await measureAt(sized(10_000))];
   printHeading(`\`${line}\``);
   printRow([
     'requests per event, 10,000 ÷ 1,000',

@@ -10,6 +10,7 @@ import { newRecord } from '../../../../lambda/extensions/history/records/history
 import { createHistoryStore } from '../../../support/history/store.ts';
 import { HISTORY_CONFIG } from '../../../support/history-table.ts';
 import { printHeading, printRow } from '../budget.ts';
+import { sized } from '../smallest.ts';
 import { measure } from './measure-command.ts';
 
 /** Every payload has 3 KB. Each second one is stored apart from its record, so that a page needs two bulk reads. */
@@ -37,7 +38,7 @@ function withBuyers(size: number): ReturnType<typeof createHistoryStore> {
 }
 
 const LINE = 'events list --payload-value buyer1@example.com --json';
-const [small, large] = [await measure(LINE, withBuyers(2000)), await measure(LINE, withBuyers(20_000))];
+const [small, large] = [await measure(LINE, withBuyers(sized(2000))), await measure(LINE, withBuyers(sized(20_000)))];
 if (small.printed !== 1 || large.printed !== 1) throw new Error(`${LINE} did not list one event`);
 printHeading('`events list --payload-value`');
 printRow(['DynamoDB requests among 20,000 events', '≤ 1,000', `${large.requests}`]);

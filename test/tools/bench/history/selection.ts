@@ -7,6 +7,7 @@ import { HISTORY } from '../../../../lambda/contract.ts';
 import { indexKeysOf, timeOf } from '../../../../lambda/extensions/history/records/timeline.ts';
 import { receiptOf, runSearch, type SearchOptions, storeEvents } from '../../../support/long-search.ts';
 import { printHeading, printRow } from '../budget.ts';
+import { sized } from '../smallest.ts';
 
 const LINE = 'events repair tenfold --source stripe --release bad';
 const ONE_BAD_IN = 997;
@@ -63,7 +64,7 @@ async function select(size: number) {
   return { seconds: ms / 1000, megabytes: heapBytes / 2 ** 20 };
 }
 
-const [small, large] = [await select(20_000), await select(200_000)];
+const [small, large] = [await select(sized(20_000)), await select(sized(200_000))];
 const heaps = [large, small].map(({ megabytes }) => `${megabytes.toFixed(1)} MB`).join(' ÷ ');
 
 printHeading('Finding the events to repair, at 40 ms for each request');

@@ -17,6 +17,7 @@ import { clientOf, createHistoryStore } from '../../../support/history/store.ts'
 import { HISTORY_CONFIG } from '../../../support/history-table.ts';
 import { createMemoryBodies } from '../../../support/memory-bodies.ts';
 import { printRow, type Row } from '../budget.ts';
+import { sized } from '../smallest.ts';
 
 /** Counts a backlog of `size` failed events, one received each second. */
 async function measureWaitingCount(size: number): Promise<{ readonly requests: number; readonly text: string }> {
@@ -59,7 +60,7 @@ async function measureWaitingCount(size: number): Promise<{ readonly requests: n
 
 /** The benchmark's row: measure, budget and result. */
 export async function waitingCountRow(): Promise<Row> {
-  const [small, large] = [await measureWaitingCount(10_000), await measureWaitingCount(100_000)];
+  const [small, large] = [await measureWaitingCount(sized(10_000)), await measureWaitingCount(sized(100_000))];
   return [
     'the waiting count: read requests at 100,000 and 10,000 waiting',
     'equal',

@@ -13,7 +13,11 @@ export interface Payment {
   readonly currency: string;
 }
 
-const key = process.env['SIGNING_SECRET'] ?? '';
+let key = process.env['SIGNING_SECRET'] ?? '';
+
+export function setSigningSecret(secret: string): void {
+  key = secret;
+}
 
 /** @throws Error if the signature is invalid. */
 export function readPayment({ headers, body }: ApiEvent): Payment {
