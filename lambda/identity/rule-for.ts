@@ -1,7 +1,7 @@
 import type { Source } from '../authoring/define-sources.ts';
 import { DEFAULT_TYPE, type InboundEvent } from '../core/event.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
-import { isBodyEventId } from '../core/inbox/inbox-key.ts';
+import { entryHashOf, isBodyEventId } from '../core/inbox/inbox-key.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import { type QueuedEnvelope, toEnvelope } from '../core/queue/envelope.ts';
 import { limitKeyOf } from '../core/queue/limit-key.ts';
@@ -55,7 +55,7 @@ function wildcardFor(source: Source, types: Routing['types']): string | undefine
 /** Builds the first message of an event. It has the hash of its rate limit's key, if there is one. */
 export function toFirstEnvelope(source: Source, event: InboundEvent): QueuedEnvelope {
   const limitKey = limitKeyOf(ruleFor(source, event)?.limit, event);
-  return { ...toEnvelope(event), wait: forFirstMessage(limitKey) };
+  return { ...toEnvelope(event), entryHash: entryHashOf(event), wait: forFirstMessage(limitKey) };
 }
 
 /** Whether the event is queued or processed rather than ignored. */

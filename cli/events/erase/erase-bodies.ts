@@ -53,6 +53,9 @@ export async function eraseLoose(
   const waiting = [...known.filter(isUnfinished), ...(await findPossiblyBackfilled(services, events))];
   const byBody = groupBy(waiting, ({ record, inbox }) => record?.bodyHash ?? inbox?.row.bodyHash.slice(0, 16));
   const byEntry = groupBy(waiting, ({ inbox }) => inbox?.row.entryHash);
+  const firstArrivals = new Set(
+    events.map(({ inbox }) => `${inbox?.row.bodyHash.slice(0, 16)} ${inbox?.row.entryHash}`),
+  );
   const [sources, queued] = [await deployedSources(deployment), await (await deployment.queue('events')).depth()];
 
   async function whyKept({ id, source, isQueued, entries, settledAt }: LooseBody): Promise<string | undefined> {
@@ -70,11 +73,13 @@ export async function eraseLoose(
     ].filter((event) => originalSource(summaryOf(event).source) === originalSource(source));
     if (needing !== undefined) return `the unfinished event ${nameOf(summaryOf(needing))} may need it`;
     // A second event with an ID gets no record until its first attempt.
-    const hasOtherBytes = entries.some((entry) => {
+    const mayHaveSecond = entries.some((entry) => {
+      // Without an ID, its row is known only if it first arrived in this body.
+      if (entry.id === undefined) return !firstArrivals.has(`${hash} ${entry.hash}`);
       const row = named.get(keyOf(entry))?.inbox?.row;
       return row !== undefined && (row.entryHash ?? row.bodyHash.slice(0, 16)) !== (entry.hash ?? hash);
     });
-    const isDoubtful = hasOtherBytes && queued > 0 && !(definition && hasUniqueIds(definition));
+    const isDoubtful = mayHaveSecond && queued > 0 && !(definition && hasUniqueIds(definition));
     return isDoubtful ? 'a queued event that shares its ID with another may need it' : undefined;
   }
 

@@ -76,7 +76,7 @@ export function encodeEnvelope(envelope: Envelope): string {
     headers: envelope.headers,
     ...(body.kind === 'inline'
       ? { body: Buffer.from(body.bytes).toString('base64') }
-      : { bodyAt: { bucket: body.bucket, key: body.key } }),
+      : { bodyAt: { bucket: body.bucket, key: body.key }, entryHash: envelope.entryHash }),
   });
 }
 
@@ -102,6 +102,7 @@ export function decodeEnvelope(text: string): QueuedEnvelope {
     itemIndex: optional(fields, 'itemIndex', itemIndexIn),
     headers: headersIn(fields),
     body: bodyIn(fields),
+    ...(fields['entryHash'] !== undefined && { entryHash: textIn(fields, 'entryHash') }),
     ...(isDecoded && { decodedOffset: countIn(fields, 'decodedOffset') }),
     wait: waitStateIn(fields, ids.sharedId !== undefined),
   };

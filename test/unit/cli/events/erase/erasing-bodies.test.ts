@@ -3,6 +3,7 @@ import { deflateSync } from 'node:zlib';
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { defineSources, hmac, meta, Permanent } from '../../../../../lambda/oncehook.ts';
+import type { AnyPreset } from '../../../../../lambda/providers/engine/preset.ts';
 import { SHOP, shopPreset } from '../../../../support/flows/a-receiver.ts';
 import { ANN, anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 import { aTenantLedger, paid } from '../../../../support/history/a-tenant-ledger.ts';
@@ -15,7 +16,7 @@ const forget = (m: Shop, S: string) =>
   m.stage.client.send(new DeleteItemCommand({ TableName: 'history', Key: { id: { S } } }));
 
 /** A mailer whose source `batch` queues every entry. */
-async function aQueuedBatch(more: { readonly history?: false } = {}): Promise<Shop> {
+async function aQueuedBatch(more: { readonly history?: false; readonly provider?: AnyPreset } = {}): Promise<Shop> {
   const m = await anUntaggedMailer();
   const on = { paid: async () => {}, failing: () => Promise.reject(new Error('down')) };
   const tags = ({ body }: { readonly body: unknown }) => [Object(body).customer];
@@ -63,14 +64,50 @@ describe('the bucket of bodies', () => {
     expect(await m.placesOf(ANN)).toContain('bucket');
   });
 
-  it('keeps a queued batch in which another event has the ID of a finished one', async () => {
-    const m = await aQueuedBatch();
-    await deliver(m, [ann], [other('c')]);
-    await m.deliverBatch([ann, padded({ ...other('c'), customer: 'cus_second' })]);
+  const second = padded({ ...other('c'), customer: 'cus_second' });
+  const withoutId = padded({ type: 'paid', customer: 'cus_bob' });
+  const ownPreset: AnyPreset = { ...shopPreset({ batch: '$' }), id: [{ derive: (body) => Object(body).id }] };
+  const DOUBTFUL = [
+    ['has the ID of a finished one', shopPreset({ batch: '$' }), other('c'), second],
+    ['has that ID by the code of its preset', ownPreset, other('c'), second],
+    ['has no ID, and equals a finished one', shopPreset({ batch: '$' }), withoutId, withoutId],
+  ] as const;
+
+  it.each(DOUBTFUL)('keeps a queued batch in which another event %s', async (_, provider, first, later) => {
+    const m = await aQueuedBatch({ provider });
+    await deliver(m, [ann], [first]);
+    await m.deliverBatch([ann, later]);
 
     const { code } = await m.run(erase('--tag cus_ann'));
+    await m.pass(1);
 
-    expect([code, m.stored.size]).toEqual([2, 1]);
+    expect([code, m.parked()]).toMatchObject([2, [{ parked: { reason: 'ambiguous-id' } }]]);
+  });
+
+  it.each(DOUBTFUL)('parks an event without its body if it %s', async (_, provider, first, later) => {
+    const m = await aQueuedBatch({ provider });
+    await deliver(m, [ann], [first]);
+    await m.deliverBatch([ann, later]);
+    m.stored.clear();
+
+    await m.pass(1);
+
+    expect(m.parked()).toMatchObject([{ parked: { reason: 'body-gone' } }]);
+  });
+
+  it.each([
+    ['is a duplicate if it has the same bytes', 'cus_ann', []],
+    ['is parked if it has other bytes', 'cus_second', [{ parked: { reason: 'body-gone' } }]],
+  ])('a large event without its body, whose ID is finished, %s', async (_, customer, parked) => {
+    const m = await anUntaggedMailer();
+    const notes = noise(700_000);
+    await m.deliver('a', 'paid', { customer: 'cus_ann', notes }, 'queued').then(() => m.pass(1));
+    await m.deliver('a', 'paid', { customer, notes }, 'queued');
+    m.stored.clear();
+    // Other bodies take the place of the first one in the worker's cache.
+    await deliver(m, ...['x', 'y', 'z'].map((id) => [padded(other(id))]));
+
+    expect(m.parked()).toMatchObject(parked);
   });
 
   it('can lose the body of a queued duplicate, which is then not parked', async () => {
