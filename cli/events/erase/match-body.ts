@@ -7,8 +7,8 @@ import type { StoredEvent } from '../../aws/operator-history.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { type ProviderOf, readEntries, readProviders } from '../../records/batch-entries.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
-import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
-import { type EventFilter, searchHistory, tagsIn } from '../../records/search-history.ts';
+import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
+import { type EventFilter, matches, searchHistory, tagsIn } from '../../records/search-history.ts';
 import { valuesIn } from '../../records/search-payloads.ts';
 import { createHasMention } from './mentions.ts';
 import { AT_ONCE } from './select-erasable.ts';
@@ -26,7 +26,7 @@ export async function createMatchBody(services: HistoryServices, selected: reado
   const scans = new Map<string, Promise<ReadonlySet<string>>>();
   /** Reads all records of the source, and so is left to the entries that need it. */
   async function isOfAnother(source: string, names: readonly string[]): Promise<boolean> {
-    const scan = scans.get(source) ?? nameOthers(services, source, new Set(wanted.map(({ key }) => key)));
+    const scan = scans.get(source) ?? nameOthers(services, source, new Set(wanted.map(({ key }) => key)), filter);
     scans.set(source, scan);
     return scan.then((others) => names.some((name) => others.has(name)));
   }
@@ -61,12 +61,24 @@ export async function createMatchBody(services: HistoryServices, selected: reado
   };
 }
 
-/** What names the other events of a source. A tombstone without the hashes of its tags may be the customer's. */
-async function nameOthers(services: HistoryServices, source: string, selected: ReadonlySet<string>) {
+/**
+ * What names the other events of a source. A tombstone may be the customer's if it lacks the hashes of its tags, or if only
+ * its payload could have shown that it does not match.
+ */
+async function nameOthers(
+  services: HistoryServices,
+  source: string,
+  selected: ReadonlySet<string>,
+  filter: EventFilter,
+) {
+  const mayMatch = (event: RecordedEvent): boolean =>
+    event.record.tagHashes === undefined ||
+    (filter.payloadValue !== undefined && matches(event, { ...filter, withErased: true }));
   const names = new Set<string>();
   for await (const { events } of searchHistory(services, { source })) {
-    for (const { record, inbox } of events) {
-      if (selected.has(record.key) || (record.erased !== undefined && record.tagHashes === undefined)) continue;
+    for (const event of events) {
+      const { record, inbox } = event;
+      if (selected.has(record.key) || (record.erased !== undefined && mayMatch(event))) continue;
       const own = splitKey(record.key).source;
       names.add(record.key).add(`${own} ${record.bodyHash} ${record.itemIndex ?? 0}`);
       if (inbox?.row.entryHash !== undefined) names.add(`${own} ${inbox.row.entryHash}`);

@@ -51,7 +51,7 @@ const DELIVERY_TIME = seconds(60);
 const withoutReceipt = (bodyId = ''): string => bodyId.replace(/\/\d+-(\w+)$/, '/$1');
 
 const mayHoldText = (name: string): string =>
-  `${name} may hold the customer, in an entry that has no record or cannot be read. If it does, erase it by a --payload-value, without --tag, --type or a period.`;
+  `${name} may hold the customer, in an entry that has no record or cannot be read. If it does, erase it by a --payload-value, with its --tenant if it has one, and without --tag, --type or a period.`;
 
 /** @param searched The bodies that the search by value has read. */
 export async function searchBodies(
@@ -129,9 +129,8 @@ export async function searchBodies(
       fieldsWith(found?.value, valuesIn(filter).map(folded)).length
     )
       withValue.push(id);
-    // The search of the records reports a value.
-    else if (filter.payloadValue === undefined && keys.length === 0 && found?.mayHold())
-      gaps.add(mayHoldText(`The body of ${name}`));
+    // The search by value reports the bodies that it has read.
+    else if (!searched.has(id) && keys.length === 0 && found?.mayHold()) gaps.add(mayHoldText(`The body of ${name}`));
   }
 
   let [done, reportedAt] = [0, listedAt];

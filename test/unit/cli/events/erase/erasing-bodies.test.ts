@@ -240,6 +240,43 @@ describe('an erased event is still found', () => {
   });
 });
 
+describe('the value in a later copy of an erased event', () => {
+  it.each(['--complete', ''])('is reported by `--tag` with `--payload-value` and `%s`', async (flags) => {
+    const m = await anUntaggedMailer();
+    const command = erase(`--tag cus_ann --payload-value ${ANN}`, flags);
+    await deliver(m, [ann]);
+    await m.run(command);
+    await deliver(m, [other('c'), ann]);
+
+    expect([(await m.run(command)).code, await m.placesOf(ANN)]).toEqual([2, ['history']]);
+    expect([(await m.run(erase(`--payload-value ${ANN}`))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+
+  it('is not reported if the erased event had another tag', async () => {
+    const m = await anUntaggedMailer();
+    await deliver(m, [ann]);
+    await m.run(erase('--tag cus_ann'));
+    await deliver(m, [other('c'), ann]);
+
+    expect((await m.run(erase(`--tag cus_z --payload-value ${ANN}`))).code).toBe(0);
+  });
+
+  it("is reported in a tenant's queued batch, and erased with `--tenant`", async () => {
+    const h = await aTenantLedger();
+    h.release('first', { provider: hmac({ ...SHOP, batch: '$' }), process: 'queued' });
+    const send = () => h.postBoth([padded(paid('1001', { email: ANN }))]).then(() => h.pass(1));
+    const eraseBoth = async () => {
+      for (const tenant of ['acme', 'acme2']) await h.run(erase(`--tenant ${tenant} --payload-value ${ANN}`));
+    };
+    await send().then(eraseBoth).then(send);
+
+    const { code, notes } = await h.run(erase(`--payload-value ${ANN}`));
+    await eraseBoth();
+
+    expect([code, notes, h.stored.size]).toEqual([2, expect.stringContaining('with its --tenant'), 0]);
+  });
+});
+
 describe('an entry without a record', () => {
   it('is reported by its tag while its batch is kept for a parked neighbour, and then erased by its value', async () => {
     const m = await anUntaggedMailer();
