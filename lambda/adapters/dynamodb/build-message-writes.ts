@@ -49,7 +49,7 @@ const lastErrorParts = ({ lastError, failedAt }: InboxRow, ...names: string[]): 
 const whenStopped = (row: InboxRow): string[] => [
   'leaseUntilMs',
   'expiresAt',
-  ...lastErrorParts(row, 'nextAttemptAt', 'retryUntil'),
+  ...lastErrorParts(row, 'nextAttemptAt', 'retryUntil', 'confirmed'),
 ];
 
 /**

@@ -33,10 +33,11 @@ export const mayHaveActed = (steps: readonly string[], whose: Caller): string =>
 
 /**
  * The steps whose calls an operator has checked for this claim: those in the note `unconfirmed`, if the claim has removed
- * it. Only a redrive that accepts those calls does.
+ * it. Only a redrive that accepts those calls does. A wait for a slot passes them on to the next claim, but a crash does not.
  */
 export function confirmedSteps(row: InboxRow, before: InboxRow | undefined, whose: Caller): readonly string[] {
-  const lifted = row.unconfirmed === undefined ? before?.unconfirmed : undefined;
+  const waiting = before?.status === 'failed' ? before.confirmed : undefined;
+  const lifted = row.unconfirmed === undefined ? (before?.unconfirmed ?? waiting) : undefined;
   return lifted !== undefined && (lifted.ofTwin === true) === (whose === 'twin') ? lifted.steps : [];
 }
 

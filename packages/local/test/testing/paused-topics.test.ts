@@ -87,6 +87,39 @@ it('refuses to pause a topic that the consumer does not have', async () => {
   expect(() => receiver.pauseTopic('order.shp')).toThrow(/Unknown topic "order.shp".*order.ship/);
 });
 
+it.each(['pause', 'rateLimit'])('a redrive that confirms a failed call repeats it once after a %s', async (wait) => {
+  const calls: number[] = [];
+  const paid: Handler<{ readonly order: number }> = async ({ body }, work) => work.emit('order.ship', body);
+  await using receiver = await testReceiver({
+    sources: defineSources({ shop: { provider: standardWebhooks(), on: { paid } } }),
+    consumer: onceConsumer({
+      'order.ship': {
+        rateLimit: { perSecond: wait === 'pause' ? 100 : 1 / 60 },
+        async handle({ payload }: { readonly payload: { readonly order: number } }, work) {
+          await work.step('ship', async (_key) => {
+            calls.push(payload.order);
+            return { error: { status: 401 } };
+          });
+        },
+      },
+    }),
+  });
+  for (const order of [1, 2]) await receiver.send('shop', { type: 'paid', order });
+  await receiver.advance(hours(1));
+  expect(receiver.parked.map(({ error }) => error?.name)).toEqual(['FailedCall', 'FailedCall']);
+
+  if (wait === 'pause') receiver.pauseTopic('order.ship');
+  receiver.redrive({ processUnconfirmed: true });
+  await receiver.advance(hours(1));
+  receiver.resumeTopic('order.ship');
+  await receiver.drain();
+  expect(calls.toSorted()).toEqual([1, 1, 2, 2]);
+  receiver.redrive();
+  await receiver.drain();
+
+  expect([calls.length, receiver.parked.length]).toEqual([4, 2]);
+});
+
 it("confirms the call of an event's step", async () => {
   let calls = 0;
   const paid: Handler = async (_event, work) => {
