@@ -100,7 +100,7 @@ async function resume(options: ResumeOptions, context: Context): Promise<ExitCod
       terminal.note(`note: ${describeTopicPause(each)}`);
     return EXIT.done;
   }
-  const { wasPaused, isPaused, left } = await resumeTopic(deployment, topic);
+  const { wasPaused, isPaused, left } = await resumeTopic(deployment, topic, clock.now());
   const ended = isPaused
     ? 'That pause has ended, but another remains.'
     : 'Resumed. Waiting messages start within about five minutes, or 15 after a long pause.';

@@ -53,11 +53,12 @@ export async function pauseTopic(
 export async function resumeTopic(
   deployment: Deployment,
   topic: string,
+  now: EpochMs,
 ): Promise<{ readonly wasPaused: boolean; readonly isPaused: boolean; readonly left: readonly TopicPause[] }> {
   const inbox = await deployment.inbox();
   const before = await inbox.readPauses();
   const left = before.filter((each) => each.topic !== topic);
   const wasPaused = left.length < before.length;
-  if (wasPaused) await inbox.savePause(topic, undefined);
+  if (wasPaused) await inbox.savePause(topic, now);
   return { wasPaused, isPaused: topic === EVERY_TOPIC ? left.length > 0 : findPause(left, topic) !== undefined, left };
 }

@@ -2,7 +2,7 @@
  * A paused topic has a rate limit of zero: its messages wait for a slot that comes only when they must be parked. The slot
  * is void once the pause has ended. `process/check-limit.ts` applies it.
  */
-import { type DurationMs, seconds } from '../time.ts';
+import { type DurationMs, type EpochMs, seconds } from '../time.ts';
 import type { InboxRow } from './inbox-row.ts';
 
 export const EVERY_TOPIC = '*';
@@ -14,6 +14,12 @@ export interface TopicPause {
   readonly reason: string;
   /** When the pause began, in ISO 8601. */
   readonly at: string;
+}
+
+export interface Pauses {
+  readonly topics: readonly TopicPause[];
+  /** When a pause of any topic last ended. */
+  readonly resumedAt?: EpochMs | undefined;
 }
 
 /** How long a consumer uses the pauses that it has read, and so how long a pause can take to begin. */

@@ -109,7 +109,7 @@ export async function processMessage(host: QueueHost, record: SQSRecord, invocat
   const retention = { dedupWindowDays: RETENTION_DAYS };
   const isolated = { telemetry: SILENT, sqs: NO_QUEUES };
   if (host.name === 'consume') {
-    const own = { consumer: { handle: async () => {} }, readPauses: async () => [] };
+    const own = { consumer: { handle: async () => {} }, readPauses: async () => ({ topics: [] }) };
     return host.create({ ...host.config, ...retention }, { ...host.parts, ...isolated, ...own })(event, invocation);
   }
 

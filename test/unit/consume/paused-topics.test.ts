@@ -22,7 +22,7 @@ async function aShop(setup: Parameters<typeof aConsumer>[1] & { readonly perSeco
     calls,
     api,
     pause: (topic = 'ship') => c.inbox.savePause(topic, { by: 'ada', reason: 'outage', at: toIso(c.clock.now()) }),
-    resume: (topic = 'ship') => c.inbox.savePause(topic, undefined),
+    resume: (topic = 'ship') => c.inbox.savePause(topic, c.clock.now()),
     ship: (id: string, group?: string) => c.put({ id, topic: 'ship', ...(group !== undefined && { group }) }),
     parkedAs: () => c.ended.flatMap(({ outcome }) => (outcome.kind === 'parked' ? outcome : [])),
   };
@@ -130,6 +130,21 @@ it("keeps a message's slot of a rate limit through a short pause", async () => {
   await c.runFor(hours(2));
 
   expect(c.calls).toEqual(['1', '2', '3']);
+});
+
+it.each([
+  [1, 0],
+  [13 * 60, 1],
+])('after a long pause, slots that are %i minutes apart report %i backlogs of over a day', async (apart, count) => {
+  const c = await aShop({ perSecond: 1 / (60 * apart) });
+  await c.pause();
+  for (const id of ['1', '2', '3']) c.ship(id);
+  await c.runFor(hours(30));
+
+  await c.resume();
+  await c.runFor(minutes(30));
+
+  expect(c.ended.filter(({ outcome }) => outcome.isLasting === true)).toHaveLength(count);
 });
 
 describe('a message that failed before the pause', () => {
