@@ -147,6 +147,27 @@ it.each([
   expect(c.ended.filter(({ outcome }) => outcome.isLasting === true)).toHaveLength(count);
 });
 
+it.each([
+  [23, 'processed'],
+  [24, 'parked'],
+])('a message that crashed before a pause of %i hours is %s, because its call may have acted', async (count, kind) => {
+  const started = Promise.withResolvers<void>();
+  let calls = 0;
+  const c = await aConsumer(async () => {
+    if (++calls === 1) await new Promise(() => started.resolve());
+  });
+  c.put();
+  void c.round();
+  await started.promise;
+  await c.inbox.savePause('*', { by: 'ada', reason: 'outage', at: toIso(c.clock.now()) });
+  await c.runFor(hours(count));
+
+  await c.inbox.savePause('*', c.clock.now());
+  await c.runFor(minutes(15));
+
+  expect([c.kinds(), calls]).toEqual([[kind], kind === 'parked' ? 1 : 2]);
+});
+
 describe('a message that failed before the pause', () => {
   async function aFailedMessage(pausedFor: number, retryFor = hours(1), error: Error = new Error('503')) {
     const c = await aShop({ options: { retryFor } });
