@@ -35,11 +35,13 @@ export const commands = (n: number): readonly Command[] => [
   { args: ['sequence', 'reset', 'shop', `msg_moved_${n}_1`, '--reason', 'a test', '--yes'] },
   { args: ['outbox', 'redrive', '--id', `shop#msg_stuck_${n}#1`] },
   { args: ['dlq', 'discard', '--id', `msg_drop_${n}`, '--reason', 'a test', '--yes'] },
-  { args: ['dlq', 'discard', '--queue', 'outbox', '--id', `shop#msg_drop_${n}#1`, '--reason', 'a test', '--yes'] },
+  { args: ['dlq', 'discard', '--queue', 'outbox', '--id', `shop#msg_drop_${n}#2`, '--reason', 'a test', '--yes'] },
   { args: ['dlq', 'redrive', '--id', `msg_dead_${n}`] },
-  { args: ['dlq', 'redrive', '--queue', 'outbox', '--id', `shop#msg_dead_${n}#1`] },
+  { args: ['dlq', 'redrive', '--queue', 'outbox', '--id', `shop#msg_dead_${n}#2`] },
   { args: ['pause', '--reason', 'a test', '--no-wait'] },
   { args: ['resume'] },
+  { args: ['pause', '--topic', 'receipt.requested', '--reason', 'a test', '--no-wait'] },
+  { args: ['resume', '--topic', 'receipt.requested'] },
   { args: ['secret', 'add', 'counted'], stdin: aSecret(n) },
   { args: ['secret', 'drop', 'counted', '--index', '1', '--yes'] },
 ];
@@ -65,7 +67,8 @@ export async function prepare(n: number): Promise<void> {
   for (const name of ['drop', 'dead']) {
     const body = await parkedIn(aws).objects.put(`shop/${name}_${n}`, Buffer.from(`{"data":{"n":"${name}${n}"}}`));
     await put(aws.queues['eventsDlq'], envelope(name, { body: { kind: 'stored', ...body } }));
-    await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes(`shop#msg_${name}_${n}#1`));
+    // A redrive of the event emits the first message, with another payload.
+    await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes(`shop#msg_${name}_${n}#2`));
   }
   await put(
     aws.queues['eventsDlq'],
