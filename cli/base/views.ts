@@ -161,14 +161,14 @@ export interface EventMessage {
    * outbox table, and then `dispatched`. Lists do not read that table, and show all three as `emitted`.
    */
   readonly status: string;
-  /** When the consumer finished it, or last failed. */
+  /** When the consumer finished it or last failed, or when it was discarded. */
   readonly at?: string | undefined;
   readonly lastError?: Failure | undefined;
   /** Set if it is `parked` by an operator, but has no dead letter yet. Text shows it as `held`. */
   readonly isHeld?: true | undefined;
   /** Set if it reads `parked` or was discarded, but a redrive or replay may be waiting, which parking would stop. */
   readonly mayBeQueued?: true | undefined;
-  /** Explains a status that is not the consumer's. */
+  /** Explains a status that is not the consumer's, or says who discarded the message and why. */
   readonly note?: string | undefined;
   /** The warnings of the attempt that consumed it. */
   readonly warnings?: readonly string[] | undefined;

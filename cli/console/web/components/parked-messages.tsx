@@ -21,14 +21,15 @@ interface Props {
   readonly queue: MessageQueue;
   /** The queue's current size. */
   readonly depth: number;
+  readonly refreshMs: number;
   readonly onChoose: (action: Action) => void;
 }
 
 const TITLES = { outbox: 'Messages', deliveries: 'Outbound webhooks' };
 
-/** Lists a dead-letter queue once. It is not refreshed, because AWS bills for reading each message. */
-export function ParkedMessageList({ session, queue, depth, onChoose }: Props): VNode {
-  const parked = useResource<ParkedMessages>(withQuery('api/parked-messages', { queue }));
+/** Lists the parked messages of one queue, grouped by error. */
+export function ParkedMessageList({ session, queue, depth, refreshMs, onChoose }: Props): VNode {
+  const parked = useResource<ParkedMessages>(withQuery('api/parked-messages', { queue }), refreshMs);
   // Outbound webhooks have no recorded error, so they are grouped by target.
   const groupsOf = (messages: readonly ParkedMessage[]) =>
     [...Map.groupBy(messages, ({ target }) => target)].flatMap(([target, ofTarget]) =>
@@ -60,6 +61,8 @@ export function ParkedMessageList({ session, queue, depth, onChoose }: Props): V
                     label={[TITLES[queue], group.title, group.reason ?? []].flat().join(': ')}
                     rows={rows}
                     showsErrors={group.varies}
+                    canWrite={session.canWrite}
+                    onDiscard={(row) => onChoose({ kind: 'discard', events: [row], queue })}
                   />
                 )}
               >
@@ -77,13 +80,17 @@ const MessageTable = ({
   label,
   rows,
   showsErrors,
+  canWrite,
+  onDiscard,
 }: {
   readonly label: string;
   readonly rows: readonly ParkedMessage[];
   readonly showsErrors: boolean;
+  readonly canWrite: boolean;
+  readonly onDiscard: (row: ParkedMessage) => void;
 }): VNode => (
   <div class="events messages">
-    <Table stacks label={label} columns={['Status', 'Event', 'Source', 'Topic', 'Emitted']}>
+    <Table stacks label={label} columns={['Status', 'Event', 'Source', 'Topic', 'Emitted', 'Action']}>
       {rows.map((row) => (
         <tr key={row.key}>
           <td>
@@ -103,6 +110,17 @@ const MessageTable = ({
           </td>
           <td class="muted">
             <Time at={row.receivedAt} />
+          </td>
+          <td>
+            <button
+              type="button"
+              class="small"
+              aria-label={`Discard message ${visible(row.key)}`}
+              disabled={!canWrite}
+              onClick={() => onDiscard(row)}
+            >
+              Discard
+            </button>
           </td>
         </tr>
       ))}

@@ -12,7 +12,7 @@ import { groupByError } from '../group-by-error.ts';
 import type { ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
 
-/** Each refresh reads every parked event, and AWS bills for it. */
+/** Each refresh reads every parked event and message, and AWS bills for it. */
 const DEPLOYED_REFRESH_MS = 30_000;
 
 export function Parked({ session }: ViewProps): VNode {
@@ -92,6 +92,7 @@ export function Parked({ session }: ViewProps): VNode {
           session={session}
           queue={queue}
           depth={depths[queue]}
+          refreshMs={refreshMs}
           onChoose={setAction}
         />
       ))}

@@ -1,0 +1,80 @@
+/** Finding, redriving and discarding single outbox messages, on in-memory services. */
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, it } from 'vitest';
+import { Permanent } from '../../../lambda/oncehook.ts';
+import { audit, click, expectText, launchBrowser, search } from '../../support/console/browser.ts';
+import { aMailer } from '../../support/history/a-mailer.ts';
+import { openMailer } from './open-mailer.ts';
+
+let browser: Browser;
+beforeAll(async () => {
+  browser = await launchBrowser();
+});
+afterAll(() => browser?.close());
+
+const expectMain = (page: Page) => expectText(page.getByRole('main'));
+const expectIds = (page: Page) => expectText(page.locator('.primary-cell a'));
+
+async function parkedReceipts(...ids: readonly string[]) {
+  const m = await aMailer();
+  m.api.fail(() => new Permanent('the address was rejected'));
+  for (const id of ids) {
+    await m.pay(id).then(m.consume);
+    m.clock.advance(1000);
+  }
+  return m;
+}
+
+async function confirmDiscard(page: Page, reason: string): Promise<void> {
+  await page.getByLabel('Reason').fill(reason);
+  await click(page, 'Discard 1 message');
+  await expectText(page.getByRole('dialog')).toContain('Discarded 1 of 1 message');
+  await click(page, 'Close');
+}
+
+it('removes a message from the list when it is redriven elsewhere', async () => {
+  const m = await parkedReceipts('e1', 'e2');
+  Object.assign(m.deployment, { isLocal: true });
+  const page = await openMailer(browser, m, 'parked');
+  await expectIds(page).toBe('e2 e1');
+
+  await m.call('redrive', { queue: 'outbox', keys: ['ledger#e1#1'] });
+
+  await expectIds(page).toBe('e2');
+});
+
+it("discards one message of a group, and shows who did it and why on its event's page", async () => {
+  const page = await openMailer(browser, await parkedReceipts('e1', 'e2', 'e3'), 'parked');
+  await expectIds(page).toBe('e3 e2 e1');
+  await audit(page, 'parked-group-of-messages');
+
+  await click(page, 'Discard message ledger#e1#1');
+  await confirmDiscard(page, 'sent by hand');
+  await expectIds(page).toBe('e3 e2');
+  await click(page, 'e2');
+  await expectMain(page).toContain('parked receipt');
+  await audit(page, 'message-to-discard');
+  await click(page, 'Discard message');
+  await confirmDiscard(page, 'the account is closed');
+
+  await expectMain(page).toMatch(/discarded receipt .*Discarded by ada: the account is closed/);
+  await audit(page, 'discarded-message');
+  await search(page, 'e1');
+  await click(page, 'e1');
+  await expectMain(page).toContain('Discarded by ada: sent by hand');
+});
+
+it("finds an event by its message's ID, unless another event has that ID", async () => {
+  const page = await openMailer(browser, await parkedReceipts('e1', 'e2', 'e2#1'), 'events');
+
+  for (const [text, id] of [
+    ['ledger#e1#1', 'e1'],
+    ['ledger#e1#2', ''],
+    ['ledger#e2#1', 'e2#1'],
+    ['ledger#e1#1 → crm', 'e1'],
+  ] as const) {
+    await search(page, text);
+    await expectMain(page).toMatch(new RegExp(`Results for ${text}\\..* [01] events?`));
+    await expectIds(page).toBe(id);
+  }
+});
