@@ -32,7 +32,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function openStack(route: string, { flags = [], without }: { flags?: string[]; without?: string } = {}) {
+async function runOnStack({ flags = [], without }: { flags?: string[]; without?: string } = {}) {
   const Action = Object.values(OPERATOR_ACTIONS)
     .flat()
     .filter((action) => action !== without);
@@ -43,6 +43,11 @@ async function openStack(route: string, { flags = [], without }: { flags?: strin
     ['--stack', aws.stackName, ...flags],
     callerEnvironment({ ...operator, region: aws.region }),
   );
+  return { operator, url, stop };
+}
+
+async function openStack(route: string, options?: Parameters<typeof runOnStack>[0]) {
+  const { operator, url, stop } = await runOnStack(options);
   return { operator, stop, page: await openPage(browser, `${url}#/${route}`) };
 }
 
@@ -86,6 +91,20 @@ it('names a missing permission, and explains how to renew expired credentials', 
   await expectText(page.getByRole('alert')).toMatch(/sign in|sso login/i);
 });
 
+it('reads the source definitions again after AWS has refused them', async () => {
+  const { operator, url } = await runOnStack();
+  const readWarning = async () => JSON.parse(await (await fetch(`${url}api/pause`)).text()).unheld;
+  let isRefused = true;
+  operator.faults.use(({ action }) =>
+    isRefused && action.endsWith('GetTemplateSummary') ? { kind: 'refuse', code: 'AccessDenied' } : undefined,
+  );
+  expect(await readWarning()).toContain('could not be read');
+
+  isRefused = false;
+
+  expect(await readWarning()).toContain('stripe, shop');
+});
+
 it('redrives with --allow-writes', async () => {
   await deliver(aws, 'evt_redriven', 'charge.refunded', 'cus_3');
   await deliver(aws, 'evt_fix', 'invoice.paid', 'cus_3');
@@ -105,6 +124,25 @@ it('uses the running emulator without --stack', async () => {
   await click(page, 'Send event');
 
   await expectText(page.locator('tbody .badge')).toBe('processed duplicate');
+});
+
+it('names the inline sources in the banner of a pause, which does not stop them', async () => {
+  const page = await openPage(browser, `${aws.consoleUrl}#/overview`);
+  await click(page, 'Pause worker');
+  await page.getByLabel('Reason').fill('migration');
+  await click(page, 'Pause the worker');
+  const banner = page.getByRole('status').filter({ hasText: 'The worker is paused' });
+  await banner.waitFor();
+
+  await deliver(aws, 'evt_inline', 'invoice.paid', 'cus_4');
+  await search(page, 'evt_inline');
+
+  await expectText(page.locator('tbody td > .badge')).toBe('processed');
+  await expectText(banner).toMatch(/does not stop these inline sources.*: stripe, shop.* outbox messages/);
+  await audit(page, 'pause-inline');
+  await click(page, 'Resume');
+  await click(page, 'Resume the worker');
+  await expectText(banner).toBe('');
 });
 
 it('fails at startup when there is nothing to connect to', async () => {

@@ -26,6 +26,10 @@ const byWhom = ({ by, at, reason }: NonNullable<PauseState['note']>): VNode => (
   </>
 );
 
+/** What a pause does not stop. */
+const describeRunning = (unheld = ''): string =>
+  `${unheld.replaceAll('`', '')} The worker's pause does not hold outbox messages.`;
+
 /** Shows a banner above every page while the worker or a topic is paused. */
 export function PauseBar({ session, children }: PauseProps): VNode {
   const { data, error, reload } = useResource<PauseState>('api/pause', session.refreshMs * REFRESH_FACTOR);
@@ -49,8 +53,8 @@ export function PauseBar({ session, children }: PauseProps): VNode {
         <div class="notice warning spread" role="status">
           <span>
             <strong>The worker is paused</strong>
-            {who}. Events are acknowledged and queued, and wait until you resume
-            {session.isLocal && ', or restart the emulator'}.
+            {who}. Queued events and retries wait until you resume
+            {session.isLocal && ', or restart the emulator'}. {describeRunning(data.unheld)}
           </span>
           {button('Resume', 'resume')}
         </div>
@@ -113,9 +117,10 @@ function PauseDialog({ kind, session, unheld, onClose }: DialogProps): VNode {
       ) : (
         <>
           <p>
-            <strong>{session.name}:</strong> Deliveries are still acknowledged and queued, and wait until you resume.
+            <strong>{session.name}:</strong> Deliveries are still acknowledged. Queued events and retries wait until you
+            resume.
           </p>
-          {unheld !== undefined && <p class="notice warning">{unheld.replaceAll('`', '')}</p>}
+          <p class="notice warning">{describeRunning(unheld)}</p>
           <AuditFields operator={session.operator} />
         </>
       )}
