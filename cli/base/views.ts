@@ -25,8 +25,8 @@ export interface Session {
     readonly hasTenants?: true;
   }[];
   readonly statuses: readonly string[];
-  /** Commands that hints suggest: the backfill, the payload search and each DLQ's list. They name this console's stack. */
-  readonly commands: Readonly<Record<'backfill' | 'payloads' | 'events' | MessageQueue, string>>;
+  /** Commands that hints suggest: the payload search and each DLQ's list. They name this console's stack. */
+  readonly commands: Readonly<Record<'payloads' | 'events' | MessageQueue, string>>;
   readonly messageStatuses: readonly string[];
 }
 
@@ -250,6 +250,8 @@ export interface EventDetails extends EventRow {
   /** Oldest first. */
   readonly timeline: readonly TimelineEntry[];
   readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  /** For an ignored event in the console: the command that backfills its source and type. */
+  readonly backfill?: string | undefined;
   readonly hasNoStatements?: boolean | undefined;
   readonly isForwarded: boolean;
   readonly isPublished?: true | undefined;

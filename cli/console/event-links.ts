@@ -1,6 +1,9 @@
-/** Where an operator can go from the page of an applied event. */
+/** Where an operator can go from the page of an event. */
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
+import { trimPasted } from '../base/pasted-text.ts';
+import { shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
+import type { EventRow } from '../base/views.ts';
 import type { EventLinks } from './web/event-links.ts';
 
 /** The default retention of the logs. */
@@ -20,6 +23,13 @@ export function eventLinks(source: string, eventId: string, dashboardUrl: string
     logsQuery,
     logsUrl: dashboardUrl?.replace(/#.*/, () => `#logsV2:logs-insights$3FqueryDetail$3D${detail}`),
   };
+}
+
+/** Selects the event's source and type. If `--type` would not take the type literally, it selects the time of receipt. */
+export function backfillCommand({ source, type, receivedAt }: EventRow): string {
+  const isLiteral = trimPasted(type) !== '' && type === type.trim() && !type.includes('*');
+  const filter = isLiteral ? `--type ${shellWord(type)}` : `--from ${receivedAt} --to ${receivedAt}`;
+  return suggest(`events backfill --source ${withoutTenant(source)} ${filter}`);
 }
 
 const escaped = (text: string): string =>

@@ -57,7 +57,7 @@ export function App(): VNode {
     // of the page.
     if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [view, current]);
-  useScrollRestoration(view);
+  useScrollRestoration(view, query);
   useEffect(() => {
     function checkSession(event: Event): void {
       if (event instanceof CustomEvent && event.detail !== SESSION_PATH && resource.error === undefined)

@@ -34,13 +34,14 @@ export function useRoute(): { readonly view: string; readonly query: Query } {
 /** How long a restored view may take to load its content. */
 const RESTORE_MS = 5000;
 
-/** Starts a new view at the top, and returns to the position of one that Back reaches, once its content has loaded. */
-export function useScrollRestoration(view: string): void {
+/** Starts a new view, search or page at the top, and returns to the position of one that Back reaches, once its content has loaded. */
+export function useScrollRestoration(view: string, query: Query): void {
   useLayoutEffect(() => {
     const save = (): void => history.replaceState({ scrollY }, '');
     // Every way to leave a view starts with one of these.
     const listening = new AbortController();
-    for (const type of ['click', 'submit']) addEventListener(type, save, { capture: true, signal: listening.signal });
+    for (const type of ['click', 'submit', 'change'])
+      addEventListener(type, save, { capture: true, signal: listening.signal });
     history.scrollRestoration = 'manual';
 
     const wanted = Number(history.state?.scrollY ?? 0);
@@ -55,5 +56,5 @@ export function useScrollRestoration(view: string): void {
       growth.disconnect();
       clearTimeout(timer);
     };
-  }, [view]);
+  }, [view, query]);
 }

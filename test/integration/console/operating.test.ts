@@ -129,3 +129,62 @@ it('closes a dialog on Back, and names its own fields in an error', async () => 
 
   await expect.poll(() => page.getByRole('dialog').count()).toBe(0);
 });
+
+it.each([
+  ['a tag', (page: Page) => page.getByRole('link', { name: 'cus_20', exact: true })],
+  ['Next', (page: Page) => page.getByRole('button', { name: 'Next' })],
+])('returns to the position after selecting %s and going back', async (_, find) => {
+  const m = await aMailer();
+  for (let n = 0; n < 55; n += 1) {
+    await m.payAs(`cus_${n}`, `e${n}`);
+    m.clock.advance(1000);
+  }
+  const page = await openMailer(browser, m, 'events');
+  await expectMain(page).toContain('50 events');
+  await find(page).scrollIntoViewIfNeeded();
+  const position = await page.evaluate('scrollY');
+
+  await find(page).click();
+  await expectText(page.locator('.card-foot span')).toMatch(/^[15] event/);
+  await page.goBack();
+
+  await expectMain(page).toContain('50 events');
+  await expect.poll(() => page.evaluate('scrollY'), { timeout: 20_000 }).toBe(position);
+  expect(position).toBeGreaterThan(0);
+});
+
+it('keeps live updates off after opening an event and going back', async () => {
+  const page = await openMailer(browser, await aParkedEvent(), 'events');
+  await click(page, 'Live updates');
+  await click(page, 'e1');
+  await expectMain(page).toContain('Timeline');
+
+  await page.goBack();
+
+  expect(await page.getByRole('button', { name: 'Live updates' }).getAttribute('aria-pressed')).toBe('false');
+});
+
+it.each([
+  ['order made', /^npx oncehook events backfill --source ledger --type 'order made'$/],
+  ['order *', /^npx oncehook events backfill --source ledger --from (\S+) --to \1$/],
+])('suggests a backfill of only the source and the type %s for an ignored event', async (type, command) => {
+  const m = await aMailer();
+  await m.deliver('e1', type, {}, 'ledger');
+  const page = await openMailer(browser, m, EVENT);
+
+  await expectText(page.locator('h1 + p code')).toMatch(command);
+  await click(page, 'Copy backfill command');
+
+  expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(command);
+  await audit(page, 'ignored');
+});
+
+it('explains NAME, and that a repair must be written and deployed first', async () => {
+  const m = await aMailer();
+  await m.pay('e1');
+
+  const page = await openMailer(browser, m, EVENT);
+
+  await expectMain(page).toMatch(/First write .* repairs, and deploy .* Replace NAME with/);
+  await audit(page, 'correct');
+});

@@ -25,7 +25,8 @@ export function NextSteps({
         <Card title="Correct this event">
           <ul class="list">
             <Copyable text={data.repair} label="repair command">
-              A repair runs a second handler once. Use it if the writes were wrong.
+              A repair runs a second handler once. Use it if the writes were wrong. First write that handler, add it to
+              the source's repairs, and deploy it. Replace NAME with its key in repairs, such as tenfold-credit.
             </Copyable>
             <Copyable text={data.replay} label="replay command">
               A replay runs the handler again, and repeats every write. Use it only if the handler did nothing, or

@@ -48,16 +48,24 @@ function useSearch(query: Query, refreshMs: number | undefined): Resource<EventP
   return { ...current, isPaused };
 }
 
+/** The operator's choice of live updates, which outlasts the view. */
+let chosenLive: boolean | undefined;
+
 export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
   const { q } = filters;
   const isFiltered = Object.keys(filters).length > 0;
   // Without history, each refresh is a billed scan of the inbox.
-  const [isLive, setLive] = useState(session.isLocal || session.hasHistory);
+  const [isLive, setLive] = useState(chosenLive ?? (session.isLocal || session.hasHistory));
   const page = useSearch(query, isLive ? session.refreshMs : undefined);
   const [showsFilters, setShowsFilters] = useState(Object.keys(filters).some((name) => name !== 'q'));
   // A cursor leads only to the next page, so remember each page's predecessor in order to page backward.
   const previous = useRef(new Map<string | undefined, string | undefined>()).current;
+
+  function switchLive(): void {
+    chosenLive = !isLive;
+    setLive(chosenLive);
+  }
 
   function goForward(): void {
     previous.set(page.data?.cursor, cursor);
@@ -84,7 +92,7 @@ export function Events({ session, query }: ViewProps): VNode {
       >
         Filters
       </button>
-      <button type="button" class="live" aria-pressed={isLive} onClick={() => setLive(!isLive)}>
+      <button type="button" class="live" aria-pressed={isLive} onClick={switchLive}>
         Live updates
       </button>
     </>
