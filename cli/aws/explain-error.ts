@@ -52,13 +52,16 @@ export async function withExplainedErrors<T>(request: AwsRequest, call: () => Pr
   }
 }
 
+export const emulatorNotResponding = (): UserError =>
+  new UserError(
+    'The local emulator is not responding. Run npx oncehook start, with the same options as before, such as --data.',
+  );
+
 function explain({ service, action, resource, isLocal, howToGrant }: AwsRequest, error: unknown): UserError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   const name = nameOf(error);
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {
-    return new UserError(
-      'The local emulator is not responding. Run npx oncehook start, with the same options as before, such as --data.',
-    );
+    return emulatorNotResponding();
   }
   if (name === 'AccessDenied' && /MultiFactorAuthentication/.test(oneLine(error))) {
     return new UserError('AWS rejected the MFA code. Wait for the next code and try again.');

@@ -8,7 +8,7 @@ export interface Session {
   /** The stack or emulator, for display. */
   readonly name: string;
   readonly isLocal: boolean;
-  /** Whether `state.json` and `api/send` are available. */
+  /** Whether `state.json`, `api/duplicates` and `api/send` are available. */
   readonly hasEmulator: boolean;
   readonly hasHistory: boolean;
   /** Whether messages become outbound webhooks. */

@@ -9,9 +9,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalState } from '../../packages/local/emulator/state-file.ts';
 import { runCli } from '../support/cli/cli-process.ts';
 import { send, standardDelivery } from '../support/providers/official-senders.ts';
+import { aWorkplace, endOf, pressCtrlC, type Runner, VARIANT } from '../support/runner.ts';
 import { startGate } from './gate.ts';
 import { startLedger } from './ledger.ts';
-import { aWorkplace, endOf, pressCtrlC, type Runner, VARIANT } from './runner.ts';
 
 /** An event adds 1 to `events` and its message adds 1 to `messages`, each after calling the URL that it names. */
 const SOURCES = `

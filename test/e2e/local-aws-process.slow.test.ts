@@ -7,8 +7,8 @@ import { listenOnLoopback } from '../../packages/local/base/loopback-server.ts';
 import type { LocalState } from '../../packages/local/emulator/state-file.ts';
 import { childrenOf, type ProcessRow, remainingOf } from '../support/process-list.ts';
 import { send, standardDelivery, stripeDelivery } from '../support/providers/official-senders.ts';
+import { aWorkplace, endOf, pressCtrlC, type Runner, VARIANT, type Workplace } from '../support/runner.ts';
 import { type Gate, startGate } from './gate.ts';
-import { aWorkplace, endOf, pressCtrlC, type Runner, VARIANT, type Workplace } from './runner.ts';
 
 let folder: string;
 let stateFile: string;

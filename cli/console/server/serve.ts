@@ -4,7 +4,7 @@ import type { Context } from '../../toolkit/context.ts';
 import { openAndAnnounce, resolveTarget, type TargetOptions } from '../../toolkit/options.ts';
 import { createConnect } from './connect.ts';
 import { listen } from './listen.ts';
-import { remoteEmulator } from './remote-emulator.ts';
+import { probeEmulator, remoteEmulator } from './remote-emulator.ts';
 
 export interface ConsoleOptions extends TargetOptions {
   readonly port?: number;
@@ -13,7 +13,7 @@ export interface ConsoleOptions extends TargetOptions {
 
 /** Serves the console until Ctrl-C. @throws UserError if the stack or the port is unavailable. */
 export async function serve(options: ConsoleOptions, context: Context): Promise<void> {
-  const { stack, port, allowWrites, json } = options;
+  const { stack, port = 0, allowWrites, json } = options;
   const { terminal, clock, readLocalState } = context;
   const isLocal = stack === undefined;
   const canWrite = isLocal || allowWrites === true;
@@ -29,7 +29,9 @@ export async function serve(options: ConsoleOptions, context: Context): Promise<
       ? 'Local emulator'
       : `${stack}${describeRemote({ region: first.session?.region ?? first.region })}`;
   const emulator = isLocal ? remoteEmulator(readLocalState) : undefined;
-  const server = await listen({ name, connect, canWrite, operator: context.operatorName(), clock, emulator }, port);
+  const probe = isLocal ? () => probeEmulator(readLocalState()) : undefined;
+  const operator = context.operatorName();
+  const server = await listen({ name, connect, probe, canWrite, operator, clock, emulator }, { port });
   await context.untilInterrupted(async (interruption) => {
     terminal.print(json === true ? JSON.stringify({ url: server.url, readOnly: !canWrite }) : server.url);
     if (!canWrite) terminal.note('The console is read-only. Add --allow-writes to redrive or discard events.');

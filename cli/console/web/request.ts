@@ -14,7 +14,9 @@ export async function request(path: string, init: RequestInit, timeoutMs?: numbe
     if (init.signal?.aborted !== true) dispatchEvent(new CustomEvent(NO_RESPONSE, { detail: path }));
     if (error instanceof DOMException && error.name === 'TimeoutError' && path !== SESSION_PATH)
       throw new Error('The request took too long. Try again, or narrow the search.');
-    throw new Error('The console server is not responding. If it has stopped, start it again and open the new URL.');
+    throw new Error(
+      'The console server is not responding. If it has stopped, start it again. If it prints another URL, open that.',
+    );
   });
   if (!response.ok) throw new Error(await response.text());
   return response;

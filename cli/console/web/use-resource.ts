@@ -10,7 +10,7 @@ export interface Resource<Data> {
   reload(): void;
 }
 
-/** While the session has an error, that is the only one shown. */
+/** While the session has an error, that is the only one shown. Everything else is loaded again when it ends. */
 export const IsDisconnected = createContext(false);
 
 /** A search can read many pages. The session reads nothing once it is connected, so it shows a hang early. */
@@ -31,9 +31,11 @@ export function useResource<Data>(
 ): Resource<Data> {
   const [state, setState] = useState<{ path: string | undefined; data?: Data; error?: string }>({ path });
   const [reloads, setReloads] = useState(0);
+  const isDisconnected = useContext(IsDisconnected);
 
   useEffect(() => {
-    if (path === undefined) return undefined;
+    if (isDisconnected) setState(({ error: _, ...last }) => last);
+    if (path === undefined || isDisconnected) return undefined;
     const url = path;
     const controller = new AbortController();
     const { signal } = controller;
@@ -61,9 +63,9 @@ export function useResource<Data>(
       controller.abort();
       clearTimeout(timer);
     };
-  }, [path, refreshMs, read, reloads]);
+  }, [path, refreshMs, read, reloads, isDisconnected]);
 
   const { error, ...loaded } = state.path === path ? state : { error: undefined };
-  const shown = useContext(IsDisconnected) || error === undefined ? loaded : { ...loaded, error };
+  const shown = isDisconnected || error === undefined ? loaded : { ...loaded, error };
   return { ...shown, reload: () => setReloads((count) => count + 1) };
 }

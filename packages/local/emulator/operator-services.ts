@@ -12,6 +12,7 @@ import type { Services } from './services.ts';
 export interface OperatorServicesDeps extends Pick<LambdaServerDeps, 'invoke' | 'eventSources'> {
   readonly services: Services;
   readonly logs: LogFeed;
+  readonly dataDirectory: string | undefined;
   readonly stack: () => DeployedStack;
   readonly cleanup: Cleanup;
 }
@@ -21,14 +22,15 @@ export interface OperatorServicesDeps extends Pick<LambdaServerDeps, 'invoke' | 
  * functions.
  */
 export async function startOperatorServices(deps: OperatorServicesDeps): Promise<Endpoints> {
-  const { services, logs, stack, eventSources, invoke, cleanup } = deps;
+  const { services, logs, dataDirectory, stack, eventSources, invoke, cleanup } = deps;
   const { accessKeyId } = services.credentials;
   const target = services.endpoints.dynamodb;
   const started = {
+    // Starts first, so that a damaged metrics file leaves no other server running.
+    monitoring: await startMetricsServer({ accessKeyId, logs, dataDirectory, measureQueue: services.sqs.measure }),
     dynamodb: await startOperatorProxy({ accessKeyId, target, tables: () => stack().tables }),
     cloudformation: await startStacksServer({ accessKeyId, stack, outputs: () => stack().outputs() }),
     logs: await startLogsServer({ accessKeyId, logs, logGroups: () => stack().logGroups }),
-    monitoring: await startMetricsServer({ accessKeyId, logs, measureQueue: services.sqs.measure }),
     lambda: await startLambdaServer({ accessKeyId, stack, eventSources, invoke }),
   };
   for (const server of Object.values(started)) cleanup.add(() => server.close());

@@ -6,7 +6,7 @@ const STARTED_AT = Math.floor(Date.now() / 1000);
 
 /** Sends a signed Stripe event and returns its body. */
 export async function deliver(
-  aws: LocalAws,
+  aws: Pick<LocalAws, 'webhookUrl' | 'secrets'>,
   id: string,
   type: string,
   customer: string,

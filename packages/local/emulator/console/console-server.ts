@@ -1,6 +1,7 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { openDeployment } from '../../../../cli/aws/deployment.ts';
 import { decodeLocalState } from '../../../../cli/base/local-state.ts';
+import type { ConsoleDeps } from '../../../../cli/console/server/app.ts';
 import { createConnect } from '../../../../cli/console/server/connect.ts';
 import { type ConsoleServer, listen } from '../../../../cli/console/server/listen.ts';
 import { operatorName } from '../../../../cli/terminal/terminal.ts';
@@ -9,17 +10,29 @@ import { withoutTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import type { LocalAws } from '../local-aws.ts';
 import { stateOf } from '../state-file.ts';
 import { createDeliveryLog } from './delivery-log.ts';
+import type { CountDuplicates } from './duplicate-counts.ts';
+import { listenAtKeptAddress } from './kept-address.ts';
 import { sendSample } from './send-sample.ts';
 import { viewTable } from './table-view.ts';
+
+interface ConsoleServerDeps {
+  readonly dynamodb: DynamoDBClient;
+  readonly duplicatesOf: CountDuplicates;
+  readonly dataDirectory: string | undefined;
+  readonly onWarning: (text: string) => void;
+}
 
 /**
  * Serves the CLI's console app for this emulator.
  *
  * @param aws Read on each request, so that new sources and tables appear after a reload.
  */
-export function startConsoleServer(aws: LocalAws, dynamodb: DynamoDBClient): Promise<ConsoleServer> {
+export function startConsoleServer(
+  aws: LocalAws,
+  { dynamodb, duplicatesOf, dataDirectory, onWarning }: ConsoleServerDeps,
+): Promise<ConsoleServer> {
   const deliveries = createDeliveryLog(aws.logs);
-  return listen({
+  const deps: ConsoleDeps = {
     name: 'Local emulator',
     connect: createConnect(
       () => ({ kind: 'local', state: decodeLocalState(JSON.stringify(stateOf(aws))) }),
@@ -40,6 +53,7 @@ export function startConsoleServer(aws: LocalAws, dynamodb: DynamoDBClient): Pro
         deliveries: deliveries.latest(),
         tables: await Promise.all(inOrder(aws.tables).map(([key, name]) => viewTable(dynamodb, key, name))),
       }),
+      duplicates: async ({ source, eventId }) => duplicatesOf(source, eventId),
       async send(sample) {
         const result = await sendSample(stateOf(aws), sample);
         // The link to a tenant's event needs the tenant's ID, which only the log has.
@@ -50,7 +64,8 @@ export function startConsoleServer(aws: LocalAws, dynamodb: DynamoDBClient): Pro
         return { ...result, source: logged?.source ?? result.source };
       },
     },
-  });
+  };
+  return listenAtKeptAddress(dataDirectory, (address) => listen(deps, address), onWarning);
 }
 
 const OURS = ['outbox', 'inbox', 'sequences', 'event-history'];

@@ -1,9 +1,11 @@
-import { KEPT_DELIVERIES } from '../../../../cli/base/kept-deliveries.ts';
 import { isProbeType } from '../../../../cli/base/probe-type.ts';
 import type { Delivery } from '../../../../cli/base/views.ts';
 import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE } from '../../../../lambda/contract.ts';
 import type { LogEntry, LogFeed } from '../../functions/log-feed.ts';
 import { readOutcomeLine } from '../../functions/outcome-line.ts';
+
+/** The number of outcomes that are listed. The Events view shows older events. */
+const KEPT_DELIVERIES = 100;
 
 /** Outcomes logged since the emulator started, except those of `doctor`'s probes. */
 export interface DeliveryLog {

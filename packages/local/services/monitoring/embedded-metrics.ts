@@ -19,6 +19,17 @@ export function embeddedValues(
     .flatMap((value) => (typeof value === 'number' ? [{ atMs: timestamp, value }] : []));
 }
 
+/** Keeps only a line's metrics and their dimensions, because its other fields can hold personal data. */
+export function metricFieldsOf(fields: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  const names = listOf(recordOf(fields['_aws'])['CloudWatchMetrics'])
+    .map(recordOf)
+    .flatMap((directive) => [
+      ...listOf(directive['Dimensions']).flatMap(listOf),
+      ...listOf(directive['Metrics']).map((listed) => recordOf(listed)['Name']),
+    ]);
+  return Object.fromEntries(['_aws', ...names.map(String)].map((name) => [name, fields[name]]));
+}
+
 function carries(
   directive: Readonly<Record<string, unknown>>,
   fields: Readonly<Record<string, unknown>>,

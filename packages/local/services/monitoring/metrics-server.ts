@@ -4,13 +4,15 @@ import { describeMonitoringError, monitoringResponse } from '../../gateway/proto
 import { type ServiceServer, startServiceServer } from '../../gateway/protocols/service-server.ts';
 import { recordOf } from '../../stack/template/template.ts';
 import type { SqsServer } from '../sqs/sqs-server.ts';
-import { embeddedValues } from './embedded-metrics.ts';
 import { getMetricData } from './get-metric-data.ts';
 import type { Metric, MetricValue } from './metric.ts';
+import { openMetricStore } from './metric-store.ts';
 
 export interface MetricsServerDeps {
   readonly accessKeyId: string;
-  readonly logs: Pick<LogFeed, 'entries'>;
+  readonly logs: Pick<LogFeed, 'subscribe'>;
+  /** The folder in which custom metrics outlast this run. */
+  readonly dataDirectory?: string | undefined;
   readonly measureQueue: SqsServer['measure'];
 }
 
@@ -18,10 +20,16 @@ export interface MetricsServerDeps {
  * Serves CloudWatch's `GetMetricData`. Custom metrics come from embedded metric format log lines, and a queue's depth
  * and age from its current messages. All other metrics have no data points.
  */
-export function startMetricsServer({ accessKeyId, logs, measureQueue }: MetricsServerDeps): Promise<ServiceServer> {
+export function startMetricsServer({
+  accessKeyId,
+  logs,
+  dataDirectory,
+  measureQueue,
+}: MetricsServerDeps): Promise<ServiceServer> {
+  const readCustom = openMetricStore(logs, dataDirectory);
+
   async function valuesOf(metric: Metric): Promise<readonly MetricValue[]> {
-    if (metric.namespace === 'AWS/SQS') return ofQueue(metric);
-    return logs.entries.flatMap(({ from, fields }) => (from === 'function' ? embeddedValues(fields, metric) : []));
+    return metric.namespace === 'AWS/SQS' ? ofQueue(metric) : readCustom(metric);
   }
 
   async function ofQueue({ name, dimensions }: Metric): Promise<readonly MetricValue[]> {

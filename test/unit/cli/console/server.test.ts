@@ -11,7 +11,7 @@ async function aConsole({ canWrite = true, port = 0 } = {}) {
   const connect = () => Promise.reject(new UserError('reached AWS'));
   const server = await listen(
     { name: 'Shop', connect, canWrite, operator: 'ada', clock: createManualClock(), emulator: undefined },
-    port,
+    { port },
   );
   onTestFinished(server.close);
   const url = new URL(server.url);

@@ -152,10 +152,14 @@ describe('listing events with the status filter "failed"', () => {
     addBacklog(h, 2000);
     const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };
     const connect = async () => ({ deployment: { ...h.deployment, isLocal: false }, monitoring });
-    const server = await listen(
-      { name: 'Shop', connect, canWrite: false, operator: '', clock: h.clock, emulator: undefined },
-      0,
-    );
+    const server = await listen({
+      name: 'Shop',
+      connect,
+      canWrite: false,
+      operator: '',
+      clock: h.clock,
+      emulator: undefined,
+    });
     onTestFinished(server.close);
     const delayOf = async (query: string) =>
       (await fetch(`${server.url}api/events?${query}`)).headers.get(REFRESH_HEADER);

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { startGuardian } from '../../packages/local/base/guardian.ts';
 import type { LocalState } from '../../packages/local/emulator/state-file.ts';
-import { TEST_APP } from '../support/app/paths.ts';
+import { TEST_APP } from './app/paths.ts';
 
 const PROJECT_ROOT = resolve(import.meta.dirname, '../..');
 /** A CDK app with an entry module that the test supplies. */
