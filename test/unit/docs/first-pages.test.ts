@@ -6,7 +6,7 @@ import { days, seconds } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, stripe } from '../../../lambda/oncehook.ts';
 import { SETTINGS } from '../../../lib/config/known-settings.ts';
 import { TABLES } from '../../support/config.ts';
-import { blocksOf, rowsOf } from '../../support/docs/pages.ts';
+import { blocksOf, rowsOf, sideOf } from '../../support/docs/pages.ts';
 import { createTestSystem } from '../../support/history/test-system.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -14,8 +14,7 @@ type Row = Readonly<Record<string, unknown>>;
 /** The row before the commit, which has the lines with `-`, or after it, which has those with `+`. */
 function shownRow(sign: '-' | '+'): Row {
   const { code } = blocksOf('docs/guides/how-it-works.md').find(({ language }) => language === 'diff') ?? expect.fail();
-  const lines = code.split('\n').filter((line) => line.startsWith(' ') || line.startsWith(sign));
-  return JSON.parse(lines.map((line) => line.slice(1)).join(''));
+  return JSON.parse(sideOf(code, sign));
 }
 
 /** Replaces the values that differ between runs with their types, and a number with its digits, which show its unit. */

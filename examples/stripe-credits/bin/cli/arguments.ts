@@ -50,7 +50,11 @@ const takenByNpm = (name: string): string =>
  */
 export function readArguments(args: string[], env: NodeJS.ProcessEnv): Arguments {
   const program = new Command('npm run ledger --')
-    .option('--stack <name>', 'Use this deployed ledger, instead of the one of npm start.', oneValue)
+    .option(
+      '--stack <name>',
+      'Use this deployed ledger, instead of the one of npm start. AWS_PROFILE and AWS_REGION select its account and Region.',
+      oneValue,
+    )
     .option('--yes', 'Change the ledger. Without it, grant, move and import only show a preview.')
     .option('--as-is', 'Accept a row or an ID that looks like a mistake.')
     .configureHelp({ showGlobalOptions: true })
