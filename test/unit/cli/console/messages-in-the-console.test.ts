@@ -22,6 +22,17 @@ describe('the console', () => {
     expect(api.sent).toEqual(['ledger#b1#1']);
   });
 
+  it('records a discard, which events show prints with the last error', async () => {
+    const { call, run } = await aMailOutage();
+    const selection = { keys: ['ledger#a1#1'], queue: 'outbox', ...WHO };
+    await call('park', selection);
+
+    await call('discard', selection);
+
+    const { printed } = await run('events show ledger a1');
+    expect(printed.join('\n')).toMatch(/receipt: discarded .*\n +Discarded by ada: wrong amount\n +Error: 503/);
+  });
+
   it("selects one tag's messages, and keeps the tag in its command", async () => {
     const { call } = await aMailOutage();
 
