@@ -49,6 +49,6 @@ export function findRemovedKey(
 export function removedKeyError(source: Source, types: InboundEvent['types']): FailureSummary | undefined {
   const key = findRemovedKey(source, types);
   if (key === undefined) return undefined;
-  const message = `if another key now handles this change, or you meant to remove the key "${shorten(key, MAX_KEY_CHARACTERS)}", unsubscribe at the provider, and discard. If you cannot unsubscribe, give this exact type an empty handler. Otherwise restore the key's rule, deploy and redrive`;
+  const message = `if another key now handles this change, or you meant to remove the key "${shorten(key, MAX_KEY_CHARACTERS)}", unsubscribe at the provider or give this exact type an empty handler, and discard. If the key was lost by mistake, restore its rule, deploy and redrive`;
   return summarise(Object.assign(new Error(message), { name: 'RemovedKey', stack: '' }));
 }

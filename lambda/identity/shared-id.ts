@@ -89,7 +89,7 @@ export function isAnotherEvent(own: EventTraits, held: EventTraits, payload?: Pa
 export function sharedIdError({ fingerprint }: InboundEvent): FailureSummary {
   const ofRetry =
     fingerprint?.field === WHOLE_BODY
-      ? "If this sender's retries change the body, first decide each parked event that is truly another, and then set uniqueIds: true and redrive"
+      ? "If this sender's retries change the body, first apply each parked event that is really new, then give the preset uniqueIds: true and redrive"
       : 'If this is a retry of that event, discard it';
   const message = `it differs from the event that has its ID. ${ofRetry}. To apply it as another event, run dlq redrive --id ID --process-ambiguous once the first has finished`;
   return summarise(Object.assign(new Error(message), { name: AMBIGUOUS_ID, stack: '' }));

@@ -85,7 +85,7 @@ export async function eraseLoose(
 
   await mapConcurrently(loose, AT_ONCE, async (body) => {
     const why = await whyKept(body);
-    if (why !== undefined) gaps.add(`The body ${body.id} holds the customer and stays, because ${why}.`);
+    if (why !== undefined) gaps.add(`The body ${body.id} has the customer's data and stays, because ${why}.`);
     else if (body.isQueued) await history.queuedBodies.delete(body.id);
     else await history.eraseBody(body.id, plus(clock.now(), days(TOMBSTONE_DAYS)));
   });

@@ -69,6 +69,6 @@ function explain(step: string, others: number, failure: string): string {
   const subject = `${shorten(`step ${step}`, MAX_SUBJECT_CHARACTERS - more.length)}${more}`;
   const ifIntended = isPartialFailure(failure)
     ? 'If harmless, return fewer fields'
-    : 'For a refusal, return a plain value';
+    : 'If expected, return a plain value';
   return `${subject} returned ${failure}. ${ifIntended}. If nothing acted, fix the cause, and repeat it with dlq redrive --id ID --process-unconfirmed. Otherwise see node_modules/oncehook/docs/operations/parked.md#failedcall`;
 }

@@ -71,7 +71,7 @@ const payingOut =
     });
     onTestFinished(() => bank.mockRestore());
     const consumer = onceConsumer({ payout: load() });
-    await using receiver = await receiverOf(async ({ body }, work) => work.emit('payout', body), consumer);
+    await using receiver = await receiverOf(async (_event, work) => work.emit('payout', PAYMENT), consumer);
     await receiver.send('shop', PAYMENT);
     await receiver.drain();
     expect(receiver.parked).toEqual([]);

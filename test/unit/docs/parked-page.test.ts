@@ -755,7 +755,7 @@ describe('SQL handlers', () => {
       const paid = db.handler(async ({ id }, work) => {
         if (redis.has(id)) return;
         if (when === 'before') redis.add(id);
-        else afterCommit(() => redis.add(id));
+        else await afterCommit(() => redis.add(id));
         await work.tx.query('insert into payments values ($1)', [id]);
         if (when === 'before') throw new Error('the mail service is down');
       });

@@ -158,7 +158,7 @@ describe('inbox clear', () => {
     expect(operator.printed).toContain('  applied as     bazaar twin');
     const said = operator.noted.join('\n');
     expect(said).toContain(
-      'a twin of bazaar#twin. If its alsoOnce name is unchanged and still held, it will be skipped again',
+      'a twin of bazaar#twin. If its alsoOnce name is unchanged and still stored, it will be skipped again',
     );
     expect(said).toContain('next event with this name will be applied too');
     expect(again.kind).toBe('processed');
