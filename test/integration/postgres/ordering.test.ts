@@ -8,7 +8,7 @@ import { days, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type OrderRule, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import type { Body } from '../../support/postgres/fixture.ts';
-import { credit, describeStores, type StoreFixture } from '../../support/postgres/stores.ts';
+import { credit, describeStores, duringCommit, type StoreFixture } from '../../support/postgres/stores.ts';
 
 const MINUTE = 60_000;
 
@@ -210,6 +210,18 @@ describeStores({
     expect(await f.send(named(f), { id: 'late', sequence: 2 })).toMatchObject({ kind: 'processed' });
     expect(await f.send(named(f), { id: 'its twin', sequence: 2 })).toMatchObject({ kind: 'duplicate' });
     expect(await f.balance()).toBe(20);
+  },
+
+  async 'parks a late twin again if another is taking the cleared name at that moment'(f) {
+    const sendAs = (id: string) => async () => (await f.send(named(f), { id })).kind;
+    await f.send(named(f));
+    f.clock.advance(days(15));
+    for (const id of ['r1', 'r2']) await sendAs(id)();
+    await f.clear('also:#payment');
+
+    const outcomes = await duringCommit(f, sendAs('r1'), sendAs('r2'));
+
+    expect([outcomes.toSorted(), await f.balance()]).toEqual([['parked', 'processed'], 20]);
   },
 
   async 'skips a late twin of a name that prepare gives with forever'(f) {

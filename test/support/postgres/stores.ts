@@ -4,7 +4,7 @@ import type { PrepareWork } from '../../../lambda/extensions/postgres/handler/ty
 import * as entry from '../../../lambda/postgres.ts';
 import { TABLES } from '../config.ts';
 import { useServers } from './conformance.ts';
-import { type Body, type Fixture, withFixture } from './fixture.ts';
+import { type Body, createGate, type Fixture, withFixture } from './fixture.ts';
 import { PG } from './libraries.ts';
 
 /** What a handler can do on either store. */
@@ -78,6 +78,17 @@ export function describeStores(cases: Readonly<Record<string, (f: StoreFixture) 
       60_000,
     );
   });
+}
+
+/** Runs `second` while the DynamoDB commit of `first` is on its way. A SQL handler has committed in PostgreSQL by then. */
+export async function duringCommit<T>(f: Fixture, first: () => Promise<T>, second: () => Promise<T>): Promise<T[]> {
+  const gate = createGate();
+  f.stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { wait: gate.pass() } : undefined));
+  const held = first();
+  await gate.reached;
+  f.stage.intercept(undefined);
+  const overtaking = await second().finally(gate.open);
+  return [await held, overtaking];
 }
 
 /** Adds 10 and emits a receipt. */

@@ -14,6 +14,7 @@ import {
   compareWithHolder,
   findTwin,
   findTwinConflict,
+  isStillLate,
   judgeHeldName,
   type TwinFound,
 } from '../../../process/handler/find-twin.ts';
@@ -126,6 +127,8 @@ async function checkName(
     const isExpired = holderRow === undefined || decideClaim(holderRow, claim.token, now).kind === 'forgotten';
     if (!isCleared && !isExpired) {
       if (nameRow?.appliedAs === holder) return judgeHeldName(claim, name, nameRow, now);
+      if (nameRow !== undefined && isStillLate(claim, name, nameRow))
+        return { kind: 'late-twin', row: { ...nameRow, appliedAs: holder } };
       if (name.facts === undefined) return compareWithHolder(name, holder, undefined);
       // The holder is not yet marked in DynamoDB, so its facts come from its record. That takes a new statement,
       // because the record may have been committed while `lockName` waited.
