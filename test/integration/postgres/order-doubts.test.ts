@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { OrderRule } from '../../../lambda/oncehook.ts';
 import type { Body } from '../../support/postgres/fixture.ts';
-import { type Apply, credit, describeStores, type StoreFixture } from '../../support/postgres/stores.ts';
+import { type Apply, credit, describeStores, duringCommit, type StoreFixture } from '../../support/postgres/stores.ts';
 
 const SECONDS = 1_796_000_000;
 const MS = SECONDS * 1000;
@@ -81,6 +81,15 @@ describeStores({
     const outcome = await send(f, rule, { id: 'second', sequence: MS + 500, accepted: ['tie'] });
 
     expect([outcome, await f.balance()]).toEqual(['processed', 20]);
+  },
+
+  async 'skips a tied event with the same bytes that arrives during the commit of the first'(f) {
+    const rule = { handle: f.handler(credit), order: orderWith(), sharesHandler: () => true };
+    const sendAs = (id: string) => () => send(f, rule, { id, sequence: SECONDS });
+
+    const outcomes = await duringCommit(f, sendAs('first'), sendAs('second'));
+
+    expect([outcomes.toSorted(), await f.balance()]).toEqual([['processed', 'superseded'], 10]);
   },
 
   async 'skips a twin with the same time, and parks another change'(f) {

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { toIso } from '../../../lambda/core/time.ts';
 import type { EventRule, Handler } from '../../../lambda/oncehook.ts';
+import { sectionLinkedIn } from '../../support/docs/linked-advice.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { count, oneSource, type Sent } from '../../support/releases/one-source.ts';
@@ -87,6 +88,25 @@ describe.each(['previous', 'current'] as const)('a tie that the %s release has p
   });
 });
 
+it('a tie that the previous release has parked as MixedUnits can be decided after a plain redrive', async () => {
+  const inUnit =
+    (ofNew: number): Sequence =>
+    ({ body }) =>
+      body.title === 'old' ? NOW + 100 : (NOW / 1000) * ofNew;
+  const h = await aCatalog(inUnit(1));
+  await h.send(h.previous, edit('old', 100), edit('new', 900));
+  const [{ lastError }] = await h.json('dlq list');
+  const section = sectionLinkedIn((await h.run('dlq show new')).printed.join('\n'));
+  expect(lastError).toMatchObject({ name: 'MixedUnits', message: expect.stringContaining('either may be newer') });
+  expect(section).toMatch(/"either may be newer".*before you change/);
+
+  await h.run('dlq redrive --id new');
+  expect(await h.state()).toEqual({ titles: ['old'], parked: ['OrderTie'] });
+  await h.run(`${DECIDE} new`);
+
+  expect(await h.state(h.orderBy(inUnit(1000)))).toEqual({ titles: ['old', 'new'], parked: [] });
+});
+
 it("the error names the command and the cure, and not tie: 'apply'", async () => {
   const h = await aCatalog();
   await h.send(h.current, edit('old', 100), edit('new', 900));
@@ -104,6 +124,30 @@ describe('after the rule has switched to a finer time', () => {
     const finer = h.orderBy(TRIGGERED);
 
     await (how === 'a redrive' ? h.run('dlq redrive --all --yes') : h.send(finer, edit('old', 100)));
+
+    expect(await h.state(finer)).toEqual({ titles: ['new'], parked: ['OrderTie'] });
+  });
+
+  it.each([
+    ['microseconds', '000'],
+    ['nanoseconds', '000000'],
+  ])('a time in %s does not let the older event of a tie win', async (_unit, zeros) => {
+    const h = await aCatalog();
+    await h.send(h.current, edit('new', 900), edit('old', 100));
+    const finer = h.orderBy(({ headers }) => `${Date.parse(headers['x-shopify-triggered-at'] ?? '')}${zeros}`);
+
+    await h.run('dlq redrive --all --yes');
+
+    expect(await h.state(finer)).toEqual({ titles: ['new'], parked: ['OrderTie'] });
+  });
+
+  it('a resend does not let the discarded event of a tie win', async () => {
+    const h = await aCatalog();
+    await h.send(h.current, edit('new', 900), edit('old', 100));
+    await h.run('dlq discard --id old --reason current --yes');
+    const finer = h.orderBy(TRIGGERED);
+
+    await h.send(finer, edit('old', 100));
 
     expect(await h.state(finer)).toEqual({ titles: ['new'], parked: ['OrderTie'] });
   });

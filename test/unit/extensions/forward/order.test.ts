@@ -61,6 +61,19 @@ it.each([
   expect([h.saved, await h.statusOf(id)]).toEqual([['1796000000'], 'parked']);
 });
 
+it('sends a tie that an operator has decided, although its first request fails', async () => {
+  const h = await anOrderedRoute();
+  for (const id of ['1796000000', '1796000000b']) await h.send(id);
+  h.failing.set('1796000000b', 'error');
+
+  await h.run('dlq redrive --id 1796000000b --process-ambiguous --yes');
+  await h.wait(1);
+  h.failing.clear();
+  await h.wait(10);
+
+  expect([h.saved, await h.statusOf('1796000000b')]).toEqual([['1796000000', '1796000000b'], 'processed']);
+});
+
 it.each([
   ['whose response was lost', true],
   ['that was never sent', false],
