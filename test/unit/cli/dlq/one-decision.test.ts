@@ -41,6 +41,15 @@ describe('with two emails and a payout whose calls may have acted', () => {
     await h.result();
     expect(h.calls).toEqual(['email', 'email', 'payout']);
   });
+
+  it('a wildcard in --type that covers both is refused too', async () => {
+    const h = await afterOutage((each) => each.current.pass(hours(24)));
+
+    const { code } = await h.run('dlq redrive --type * --process-unconfirmed --yes');
+    await h.result();
+
+    expect([code, h.calls]).toEqual([1, []]);
+  });
 });
 
 it('a discard lists the events that a redrive has applied meanwhile as applied', async () => {
@@ -64,6 +73,25 @@ it('a discard lists the events that a redrive has applied meanwhile as applied',
     expect.stringMatching(/^shop +1 +already applied/),
     expect.stringMatching(/^shop +2 +discarded/),
   ]);
+});
+
+it('a discard does not list an event as applied if its redrive was superseded', async () => {
+  const order = { resource: () => 'one', sequence: ({ body }: { body: { at: number } }) => body.at };
+  const h = await oneSource((r) => ({ provider: r.hmac(SHOP), on: { '*': { order, handle: count } } }));
+  const at = Math.floor(h.clock.now() / 1000);
+  await h.send(h.current, ...[at, at, at + 1].map((each, id) => ({ body: { id, type: 'edit', at: each } })));
+  const operator = h.operate();
+  const ask = () =>
+    h
+      .run('dlq redrive --id 1')
+      .then(h.current.work)
+      .then(() => 'y');
+  Object.assign(operator.context.terminal, { isInteractive: true, ask });
+
+  await operator.run(...'dlq discard --all --reason test'.split(' '));
+
+  expect(await h.json('inbox show shop 1')).toMatchObject([{ status: 'superseded' }]);
+  expect(operator.printed).toEqual([expect.stringMatching(/^shop +1 +discarded/)]);
 });
 
 it('repeating --all --process-expired applies no entry of an expired batch twice', async () => {
