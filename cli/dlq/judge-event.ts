@@ -11,6 +11,7 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { Risk } from '../../lambda/core/risks.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
 import { hasRunAsSecond, hasTypeOf } from '../../lambda/identity/shared-id.ts';
 import { isFromExpiredBatch } from '../../lambda/work/split-batch.ts';
 import type { Deployment } from '../aws/deployment.ts';
@@ -45,13 +46,14 @@ interface ParkedEvent {
   readonly risks: readonly Risk[];
   /** Whether it was parked as an `OrderTie`, now or earlier. */
   readonly hasTied: boolean;
+  readonly parkedAt: EpochMs | undefined;
 }
 
 type Skipped = 'before-cutover' | 'discarded' | 'expired-batch' | 'first-parked' | 'first-unsettled' | 'retry-of-first';
 
 export async function judgeEvent(
   deps: JudgeDeps,
-  { envelope, rowKey, risks: parked, hasTied }: ParkedEvent,
+  { envelope, rowKey, risks: parked, hasTied, parkedAt }: ParkedEvent,
   options: RedriveOverrides & Pick<DlqChoice, 'id' | 'keys'>,
   { readWindows, isFirstUnsettled, mayDropRetries }: RunChecks,
 ): Promise<RedriveVerdict | { readonly kind: Skipped }> {
@@ -71,7 +73,7 @@ export async function judgeEvent(
   const needsCorrectedTime = isParkedForCutover(envelope) && !isDecided;
   if (needsCorrectedTime && (await sideOfCutover(deps, envelope)) !== 'after') return { kind: 'before-cutover' };
   // The same holds for the entries of an expired batch, most of which were applied when it arrived.
-  if (isFromExpiredBatch(envelope.wait ?? {}) && !isDecided) return { kind: 'expired-batch' };
+  if (!isDecided && (await isOfExpiredBatch(deps, envelope, parkedAt, readWindows))) return { kind: 'expired-batch' };
   const isOld =
     (parked.includes('age') && !needsCorrectedTime) ||
     (await mayBeUnknownToInbox(deps, envelope, rowKey, readWindows)) ||
@@ -110,6 +112,24 @@ async function findRetriedRow(
   const first = (await inbox.read(inboxKey(envelope.source, envelope.sharedId)))?.row;
   if (first === undefined || isExpired(first, clock.now()) || !hasTypeOf(envelope, first)) return undefined;
   return hasRunAsSecond((await inbox.read(rowKey))?.row) ? undefined : first;
+}
+
+/**
+ * An entry may have been parked without the error `ExpiredBatch`. Its batch then arrived a whole dedup window before that,
+ * whereas the entries of a batch that only came late are parked at once.
+ */
+async function isOfExpiredBatch(
+  { window }: JudgeDeps,
+  { wait = {}, itemIndex, receivedAt }: Envelope,
+  parkedAt: EpochMs | undefined,
+  readWindows: ReadWindows,
+): Promise<boolean> {
+  if (isFromExpiredBatch(wait)) return true;
+  if (typeof itemIndex !== 'number' || wait.parked?.reason !== 'expired' || wait.parked.lastError !== undefined)
+    return false;
+  return (
+    window !== undefined && parkedAt !== undefined && mayBeForgotten({ receivedAt }, parkedAt, window, readWindows)
+  );
 }
 
 /** Compares the event with the deployed `parkBefore`. `undefined` without the option, whose removal proves nothing. */
