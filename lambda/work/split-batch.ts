@@ -27,7 +27,7 @@ export interface SplitBatchDeps {
   readonly omitDiscarded?: ((entries: readonly InboundEvent[]) => Promise<readonly InboundEvent[]>) | undefined;
 }
 
-const EXPIRED_BATCH = {
+export const EXPIRED_BATCH = {
   reason: 'expired',
   lastError: {
     name: 'ExpiredBatch',

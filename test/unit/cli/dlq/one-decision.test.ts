@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { hours, toIso } from '../../../../lambda/core/time.ts';
 import { type Handler, Permanent } from '../../../../lambda/oncehook.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
+import { aParkingShop, credit, provider } from '../../../support/history/a-parking-shop.ts';
 import { DATED } from '../../../support/history/a-shared-id.ts';
 import { count, oneSource } from '../../../support/releases/one-source.ts';
 
@@ -124,4 +125,23 @@ it('--all --process-expired does not apply an entry of an expired batch that the
   await h.result();
 
   expect(await h.balances()).toEqual({ e1: 1, late: 1 });
+});
+
+it('--all --process-expired does not apply an entry of an expired batch whose key was lost meanwhile', async () => {
+  const h = await aParkingShop();
+  const deploy = (key: string) => h.deploy({ provider: provider({ batch: '$' }), on: { [key]: credit } });
+  const redrive = (...selection: string[]) => h.oncehook('dlq', 'redrive', ...selection, '--process-expired');
+  await deploy('paid');
+  await h.post(`[${h.bodyOf('e1')}, "unusable"]`);
+  await h.passDays(20);
+  await deploy('refunded');
+  await redrive('--all');
+
+  await deploy('paid');
+  await redrive('--all');
+  expect(await h.balance()).toBe(100);
+
+  await deploy('refunded');
+  await redrive('--id', 'e1');
+  expect((await h.oncehook('dlq', 'show', 'e1')).output).toContain('RemovedKey');
 });
