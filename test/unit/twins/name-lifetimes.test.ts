@@ -2,12 +2,14 @@
 
 import { describe, expect, it } from 'vitest';
 import { createInboxStore } from '../../../lambda/adapters/dynamodb/inbox-store.ts';
-import { days, toIso } from '../../../lambda/core/time.ts';
+import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
+import { days, hours, toIso } from '../../../lambda/core/time.ts';
 import type { Handler, Work } from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
 import { TABLES } from '../../support/config.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { credit } from '../../support/history/a-bad-release.ts';
+import { aMailer } from '../../support/history/a-mailer.ts';
 import { DATED } from '../../support/history/a-shared-id.ts';
 import { type Application, CURRENT, twoReleases } from '../../support/releases/two-releases.ts';
 
@@ -113,6 +115,24 @@ describe('with a name that three later events give again after the dedup window'
     },
   );
 
+  it('none is skipped after a clear if its redrive fails once', async () => {
+    const h = await afterRenewals();
+    const failsOnce = new Set(['r2', 'r3']);
+    const flaky = h.naming((work, id) => {
+      if (failsOnce.delete(id)) throw new Error('503');
+      work.alsoOnce('plan:1');
+    });
+
+    await h.run('inbox clear also: plan:1 --reason renewal --yes');
+    await h.run('dlq redrive --all --yes');
+    await flaky.pass(hours(1));
+
+    expect([await h.balances(), await h.parked()]).toMatchObject([
+      { first: 1, r1: 1 },
+      Array(2).fill({ name: 'LateTwin' }),
+    ]);
+  });
+
   it("forever skips them, later twins and the holder's own resend", async () => {
     const h = await afterRenewals();
     const fixed = h.naming((work) => work.alsoOnce('plan:1', undefined, { forever: true }));
@@ -122,6 +142,26 @@ describe('with a name that three later events give again after the dedup window'
 
     expect([await h.balances(), await h.parked()]).toEqual([{ first: 1 }, []]);
   });
+});
+
+it('no late message is skipped after a clear if its topic is paused during the redrive', async () => {
+  const h = await aMailer({ name: 'receipt', hasSteps: true });
+  h.inspection.workEnvironment = async () => ({ [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version) });
+  const run = async (command: string) => expect(await h.operate().run(...command.split(' '))).toBe(0);
+  const pay = (id: string) => h.payAs('ada', id).then(() => h.pass(1));
+  await pay('first');
+  h.clock.advance(days(15));
+  for (const id of ['r1', 'r2']) await pay(id);
+  await run('pause --topic receipt --reason outage');
+  await run('inbox clear also:outbox receipt --reason renewal --yes');
+  await run('dlq redrive --all --yes');
+  await h.pass(1);
+
+  await run('resume --topic receipt');
+  await h.pass(10);
+
+  expect(h.api.sent).toHaveLength(2);
+  expect(h.messageOutcomes.slice(-2)).toMatchObject([{ kind: 'processed' }, { error: { name: 'LateTwin' } }]);
 });
 
 it.each([
