@@ -1,9 +1,10 @@
 /**
- * Deletes the records of the failed steps that an operator has accepted, so that those steps run again.
+ * Forgets the open calls and deletes the records of the failed steps that an operator has accepted, so that those steps run again.
  *
- * It directly follows the claim, because only that claim knows the decision, and its attempt may end before any step, for
- * example to wait for a rate limit. After a crash before the deletion, the event is parked again.
+ * It follows the checks, so an event that is parked or crashes before its run keeps its calls, and needs a new decision. It
+ * precedes the handler, which may fail before it reaches the step. A wait for a slot passes the decision on; see `release.ts`.
  */
+import { ANY_STEP } from '../core/inbox/open-calls.ts';
 import { finishedSteps } from '../core/inbox/step-record.ts';
 import { failureOfRecord } from './handler/failed-steps.ts';
 import { retryWrite } from './retry-write.ts';
@@ -12,8 +13,11 @@ import type { Running } from './store.ts';
 /** @returns false if the claim has ended. */
 export async function forgetAcceptedFailures(attempt: Running): Promise<boolean> {
   const { deps, invocation, rule } = attempt;
-  const { steps, confirmedSteps = [] } = attempt.claim;
-  if (confirmedSteps.length === 0 || rule.ignoreWarnings?.includes('failed-call') === true) return true;
+  const { steps, openCalls, confirmedSteps = [] } = attempt.claim;
+  if (confirmedSteps.length === 0) return true;
+  // A crash has by now been attributed to the steps that it may have interrupted.
+  for (const step of [...confirmedSteps, ANY_STEP]) openCalls?.delete(step);
+  if (rule.ignoreWarnings?.includes('failed-call') === true) return true;
   const accepted = finishedSteps(steps).filter(
     ([step, record]) => confirmedSteps.includes(step) && failureOfRecord(record) !== undefined,
   );

@@ -25,7 +25,8 @@ const parkUnconfirmed = (calls: Unconfirmed): Stop => ({
 /** Parks an event or message whose open call may be older than its idempotency key; see `core/inbox/open-calls.ts`. */
 export function checkKeyAge(attempt: Attempt): Stop | undefined {
   const { deps, claim } = attempt;
-  const calls = findOldCalls(claim.openCalls, deps.clock.now());
+  const unchecked = [...(claim.openCalls ?? [])].filter(([step]) => claim.confirmedSteps?.includes(step) !== true);
+  const calls = findOldCalls(new Map(unchecked), deps.clock.now());
   return calls && parkUnconfirmed(calls);
 }
 

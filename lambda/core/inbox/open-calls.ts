@@ -49,9 +49,6 @@ export function confirmedSteps(row: InboxRow, before: InboxRow | undefined, whos
  */
 export function openCallsOf(row: InboxRow, before: InboxRow | undefined): Map<string, EpochMs> {
   const calls = new Map([...(row.openCalls ?? [])].filter(([step]) => !Object.hasOwn(row.steps, step)));
-  const confirmed = confirmedSteps(row, before, 'own');
-  // A crash has by now been attributed to the steps that it may have interrupted.
-  if (confirmed.length > 0) for (const step of [...confirmed, ANY_STEP]) calls.delete(step);
   // The note of a timeout lists the attempt's calls. A crash lists nothing.
   const hasCrashed =
     before?.status === 'claimed' && before.claimToken !== row.claimToken && before.timedOutBy !== before.claimToken;
