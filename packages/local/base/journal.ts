@@ -6,9 +6,16 @@ import { replaceFile, writing } from './write-file.ts';
 
 export type JournalEntry = Readonly<Record<string, unknown>>;
 
+export interface Journal {
+  /** Stores and applies a new entry. */
+  add(entry: JournalEntry): void;
+  /** Removes every other entry from the file. */
+  keepOnly(entries: readonly JournalEntry[]): void;
+}
+
 /**
- * Opens a file of JSON lines in the `--data` folder, and passes its entries to `apply`. Returns a function that stores
- * and applies a new entry. Without a folder, entries are only applied.
+ * Opens a file of JSON lines in the `--data` folder, and passes its entries to `apply`. Without a folder, new entries
+ * are only applied.
  *
  * @param isKept Older entries for which it returns `false` are removed from the file.
  * @throws UserError if the file is damaged, has a newer format or cannot be written.
@@ -18,15 +25,20 @@ export function openJournal(
   name: string,
   apply: (entry: JournalEntry) => void,
   isKept: (entry: JournalEntry) => boolean = () => true,
-): (entry: JournalEntry) => void {
-  if (directory === undefined) return apply;
+): Journal {
+  if (directory === undefined) return { add: apply, keepOnly() {} };
   const file = join(directory, name);
   const kept = existsSync(file) ? readEntries(file).filter(isKept) : [];
-  replaceFile(file, [{ v: DATA_VERSION }, ...kept].map(toLine).join(''));
+  const keepOnly: Journal['keepOnly'] = (entries) =>
+    replaceFile(file, [{ v: DATA_VERSION }, ...entries].map(toLine).join(''));
+  keepOnly(kept);
   for (const entry of kept) apply(entry);
-  return (entry) => {
-    writing(file, () => appendFileSync(file, toLine(entry), { mode: 0o600 }));
-    apply(entry);
+  return {
+    add(entry) {
+      writing(file, () => appendFileSync(file, toLine(entry), { mode: 0o600 }));
+      apply(entry);
+    },
+    keepOnly,
   };
 }
 

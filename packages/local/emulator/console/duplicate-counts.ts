@@ -10,7 +10,9 @@ export type CountDuplicates = (source: string, eventId: string) => number;
 /** Counts each event's duplicates in the log, because a duplicate of a finished event writes to no table. */
 export function countDuplicates(logs: Pick<LogFeed, 'subscribe'>, dataDirectory: string | undefined): CountDuplicates {
   const counts = new Map<unknown, number>();
-  const add = openJournal(dataDirectory, 'duplicates.jsonl', ({ key }) => counts.set(key, (counts.get(key) ?? 0) + 1));
+  const { add } = openJournal(dataDirectory, 'duplicates.jsonl', ({ key }) =>
+    counts.set(key, (counts.get(key) ?? 0) + 1),
+  );
   logs.subscribe((entry) => {
     const line = entry.fields?.[LOG_FIELDS.message] === OUTCOME_MESSAGE ? readOutcomeLine(entry) : undefined;
     // A `duplicate` with a reason is no second delivery, but a twin, or a retry that an operator made unnecessary.

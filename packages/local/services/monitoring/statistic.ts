@@ -5,8 +5,8 @@ const sum: Statistic = (values) => values.reduce((total, value) => total + value
 
 const BY_NAME: Readonly<Record<string, Statistic | undefined>> = {
   Average: (values) => sum(values) / values.length,
-  Maximum: (values) => Math.max(...values),
-  Minimum: (values) => Math.min(...values),
+  Maximum: (values) => values.reduce((one, other) => Math.max(one, other)),
+  Minimum: (values) => values.reduce((one, other) => Math.min(one, other)),
   SampleCount: (values) => values.length,
   Sum: sum,
 };

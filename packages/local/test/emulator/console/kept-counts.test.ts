@@ -7,6 +7,7 @@ import { days } from '../../../../../lambda/core/time.ts';
 import { countDuplicates } from '../../../emulator/console/duplicate-counts.ts';
 import { createLogFeed } from '../../../functions/log-feed.ts';
 import { openMetricStore } from '../../../services/monitoring/metric-store.ts';
+import { statisticOf } from '../../../services/monitoring/statistic.ts';
 
 function aFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-data-'));
@@ -44,6 +45,32 @@ it('keeps the metrics of lines that the log has dropped', () => {
   for (let n = 0; n < 20_001; n += 1) log();
 
   expect(received()).toHaveLength(20_001);
+});
+
+it.each(['memory', 'a folder'])(
+  'drops the oldest tenth of the metrics in %s after 100,000 lines',
+  (place) => {
+    const folder = place === 'memory' ? undefined : aFolder();
+    const { log, received } = start(folder);
+    const logUpTo = (from: number, to: number) => {
+      for (let n = from; n <= to; n += 1) log({ outcome: 'processed', Received: n });
+    };
+
+    logUpTo(1, 100_000);
+    expect(received()).toHaveLength(100_000);
+    logUpTo(100_001, 100_002);
+
+    expect([received().length, received()[0]?.value]).toEqual([90_002, 10_001]);
+    if (folder !== undefined)
+      expect(readFileSync(join(folder, 'metrics.jsonl'), 'utf8').match(/"Received":/g)).toHaveLength(90_002);
+  },
+  60_000,
+);
+
+it('finds the extremes of more values than a function can take as arguments', () => {
+  const values = Array.from({ length: 1_000_000 }, (_, n) => n);
+
+  expect(['Minimum', 'Maximum'].map((name) => statisticOf(name)?.(values))).toEqual([0, 999_999]);
 });
 
 it('stores no other field of a line with its metrics, and removes them after 31 days', () => {
