@@ -144,8 +144,10 @@ describe('the test application on the local emulator', () => {
     expect(await accountOf(account)).toMatchObject(applied);
   });
 
-  it('makes two AWS calls for a new event, one for a duplicate and two more on a cold start', async () => {
+  it('makes two AWS calls for a new event, one for a duplicate and three more on a cold start', async () => {
     const delivery = (id: string) => stripeDelivery(secretOf(aws, 'stripe'), id, 'cus_calls', 1);
+    // A release's first instance also records the keys of `on`.
+    await send(aws.apiUrl, 'stripe', delivery('evt_calls_0'));
     await aws.killInstances('receive');
     const calls = async (id: string) => {
       aws.gateway.calls.take();
@@ -159,10 +161,10 @@ describe('the test application on the local emulator', () => {
     const duplicate = await calls('evt_calls_2');
 
     const forNew = ['dynamodb PutItem', 'dynamodb TransactWriteItems'];
-    const atStart = cold.calls.slice(0, 2).toSorted();
-    expect(atStart).toEqual(['dynamodb UpdateItem', 'secretsmanager GetSecretValue']);
-    expect(cold).toMatchObject({ outcome: 'processed', calls: { length: 4 } });
-    expect(cold.calls.slice(2)).toEqual(forNew);
+    const atStart = cold.calls.slice(0, 3).toSorted();
+    expect(atStart).toEqual(['dynamodb GetItem', 'dynamodb UpdateItem', 'secretsmanager GetSecretValue']);
+    expect(cold).toMatchObject({ outcome: 'processed', calls: { length: 5 } });
+    expect(cold.calls.slice(3)).toEqual(forNew);
     expect(warm).toEqual({ outcome: 'processed', calls: forNew });
     expect(duplicate).toEqual({ outcome: 'duplicate', calls: ['dynamodb PutItem'] });
   });

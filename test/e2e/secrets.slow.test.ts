@@ -118,14 +118,14 @@ const anotherSecret = (): string =>
 const tally = (values: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries([...Map.groupBy(values, String)].map(([value, those]) => [value, those.length]));
 
-it('1,000 invalid signatures cause only rate-limited secret reads and two DynamoDB calls per cold start', async () => {
+it('1,000 invalid signatures cause only rate-limited secret reads and three DynamoDB calls per cold start', async () => {
   const responses = await flood(16, FLOOD);
 
   const most = mostReads();
   const { others, reads } = calls();
   expect([...responses]).toEqual([['401 unauthenticated', FLOOD]]);
   expect(others.every((call) => /^dynamodb (Get|Update)Item$/.test(call))).toBe(true);
-  expect(others.length).toBeLessThanOrEqual(2 * INSTANCES);
+  expect(others.length).toBeLessThanOrEqual(3 * INSTANCES);
   expect(reads.length).toBeGreaterThan(0);
   expect(reads.length).toBeLessThanOrEqual(INSTANCES);
   expect(Math.max(...reads)).toBeLessThanOrEqual(most);

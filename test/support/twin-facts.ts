@@ -166,7 +166,7 @@ export function describeFacts(title: string, openBooks: () => Promise<Books>): v
       expect(await h.pay('twin', { ...A, ...more })).toBe('superseded');
       await h.pay('other', { ...B, ...more });
 
-      const message = expect.stringMatching(/^ledger first holds .* amount, shop\./);
+      const message = expect.stringMatching(/^ledger first has .* amount, shop\./);
       expect(h.parked()).toMatchObject([
         { parked: { reason: 'permanent', lastError: { name: 'TwinMismatch', message } } },
       ]);
