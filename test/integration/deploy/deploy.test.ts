@@ -255,12 +255,13 @@ export const creditInvoice = async () => {
 
   it('shows CloudWatch metrics and firing alarms in the console', async () => {
     await app.putMetric('Rejected', 'stripe', 37);
-    await app.putMetric('Parked', 'stripe', 1);
+    // MiniStack evaluates no metric math, so this is an alarm on one metric.
+    await app.putMetric('SignedButRejected', 'stripe', 1);
 
     const page = await openConsole();
 
     await expectText(page.locator('.legend')).toContain('Rejected 37');
-    await expectText(page.getByRole('main')).toMatch(/alarms? firing.* Parked /);
+    await expectText(page.getByRole('main')).toMatch(/alarms? firing.* SignedButRejected /);
     await audit(page, 'deployed-overview');
   });
 
