@@ -204,4 +204,18 @@ describe.each(['inline', 'queued'])('an event that an operator has parked, with 
     expect((await h.run('dlq redrive --id e1')).code).toBe(0);
     expect(await h.result()).toEqual(applied(100));
   });
+
+  it('keeps its last error in the list after a resend', async () => {
+    const h = await aTill({ process });
+    h.api.isDown = true;
+    await h.send(h.current, payment(100));
+    await h.run('events park shop e1 --reason wrong --yes');
+    const [{ lastError }] = await h.json('dlq list');
+
+    await h.current.pass(hours(1));
+    await h.send(h.current, payment(100));
+
+    expect(lastError).toEqual({ name: expect.any(String), message: expect.any(String) });
+    expect(await h.json('dlq list')).toMatchObject([{ reason: 'operator', lastError }]);
+  });
 });
