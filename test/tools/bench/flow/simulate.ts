@@ -3,7 +3,9 @@
  * poller, SQS and DynamoDB, so its results depend on the seed and not on the machine.
  */
 import { createHmac } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { ChangeMessageVisibilityRequest, SendMessageBatchRequest, SendMessageRequest } from '@aws-sdk/client-sqs';
+import { PAUSES_KEY } from '../../../../lambda/adapters/dynamodb/pause-record.ts';
 import { textAttributes } from '../../../../lambda/adapters/sqs/send-batch.ts';
 import type { Consumer } from '../../../../lambda/authoring/once-consumer.ts';
 import type { Sources } from '../../../../lambda/authoring/source.ts';
@@ -82,6 +84,8 @@ export interface Simulation {
   readonly dynamodbRequests: number;
   /** How many of those requests were transactions, including cancelled ones. */
   readonly transactions: number;
+  /** How many of those requests read the paused topics, which each instance of the consumer caches. */
+  readonly pauseReads: number;
   readonly sqsRequests: number;
   readonly peakInFlight: number;
   /** The most invocations in one second, without those for the first message of an event. */
@@ -108,7 +112,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   const parked = new Set<string>();
   const problems: string[] = [];
   const responses: Simulation['responses'][number][] = [];
-  let [dynamodbRequests, transactions, sqsRequests, tokens, accepted] = [0, 0, 0, 0, 0];
+  let [dynamodbRequests, transactions, pauseReads, sqsRequests, tokens, accepted] = [0, 0, 0, 0, 0, 0];
   let wake = (): void => {};
 
   function serveSqs(input: SendMessageRequest & SendMessageBatchRequest & ChangeMessageVisibilityRequest): object {
@@ -126,6 +130,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     const action = command.constructor.name.replace(/Command$/, '');
     dynamodbRequests += 1;
     if (action === 'TransactWriteItems') transactions += 1;
+    if ('Key' in command.input && isDeepStrictEqual(command.input.Key, PAUSES_KEY)) pauseReads += 1;
     return model?.send(command as never) ?? clock.sleep(REQUEST).then(() => store.run(action, command.input));
   }
 
@@ -238,7 +243,7 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
   const [problem = lost && `${lost.id} was not processed`] = problems;
   if (problem !== undefined) throw new Error(problem);
   const peakReturns = Math.max(0, ...returnsBySecond.values());
-  const requests = { dynamodbRequests, transactions, sqsRequests };
+  const requests = { dynamodbRequests, transactions, pauseReads, sqsRequests };
   return { processedAtMs, parked, responses, store, ...requests, peakInFlight: queue.peakInFlight(), peakReturns };
 }
 

@@ -59,6 +59,7 @@ function consume(
   deliveries: readonly Delivery[],
   options: object | undefined,
   call: (clock: Clock) => Promise<void> = nothing,
+  warmInstances = 50,
 ): Promise<Simulation> {
   const sources = (): Sources =>
     checkout.defineSources({ shop: { provider: checkout.standardWebhooks(), on: { '*': nothing } } });
@@ -69,7 +70,7 @@ function consume(
       other: nothing,
     } as never);
   };
-  return simulate(checkout, seed, { deliveries, sources, consumer, warmInstances: 50 });
+  return simulate(checkout, seed, { deliveries, sources, consumer, warmInstances });
 }
 
 export const messagesOf = (topic: string, count: number, everyMs: number): readonly Delivery[] =>
@@ -125,10 +126,13 @@ export const topicBacklog = async (checkout: Checkout, seed: number): Promise<re
   );
 
 export async function messageRequests(checkout: Checkout, seed: number): Promise<readonly Row[]> {
-  const count = async (options?: object, messages = 1): Promise<number> =>
-    options === undefined || accepts(checkout, options)
-      ? (await consume(checkout, seed, messagesOf('crm', messages, 100), options)).dynamodbRequests
-      : Number.NaN;
+  const count = async (options?: object, messages = 1): Promise<number> => {
+    if (options !== undefined && !accepts(checkout, options)) return Number.NaN;
+    const { dynamodbRequests, pauseReads } = await consume(checkout, seed, messagesOf('crm', messages, 100), options);
+    return dynamodbRequests - pauseReads;
+  };
+  // One instance handles 600 messages in a minute, so the reads depend only on how long it caches them.
+  const minute = await consume(checkout, seed, messagesOf('crm', 600, 100), undefined, nothing, 1);
   const slow = { rateLimit: { perSecond: 1 } };
   const admitted = await count(slow);
   return [
@@ -142,5 +146,6 @@ export async function messageRequests(checkout: Checkout, seed: number): Promise
       '≤ 3 / ≤ 8',
       `${admitted} / ${(await count(slow, 2)) - admitted}`,
     ],
+    ['in addition, reads of the paused topics by one instance in a minute', '≤ 4', String(minute.pauseReads)],
   ];
 }
