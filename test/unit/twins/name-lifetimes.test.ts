@@ -20,11 +20,11 @@ const paid: Handler = async (event, work) => {
   await credit(1)(event, work);
 };
 
-async function aPaymentBy(release: 'earlier' | 'current') {
+async function aPaymentBy(release: 'earlier' | 'current', id = 'first') {
   const h = await twoReleases({
     sources: ({ defineSources, hmac }) => defineSources({ ledger: { provider: hmac(SHOP), on: { paid } } }),
   });
-  await (release === 'earlier' ? h.earlier() : h.current).deliver('ledger', { id: 'first', type: 'paid' });
+  await (release === 'earlier' ? h.earlier() : h.current).deliver('ledger', { id, type: 'paid' });
   return h;
 }
 
@@ -54,6 +54,20 @@ it.each(['earlier', 'current'] as const)(
     expect(await h.balances()).toEqual({ first: 1 });
   },
 );
+
+it.each([
+  ['a UUID', 'b54557e4-bdd9-4b37-8a5f-bf7d70bcd043', 'ledger b54557e4-bdd9-4b37-8a5f-bf7d70bcd043'],
+  ['the longest ID', 'x'.repeat(256), `ledger ${'x'.repeat(82)}…`],
+])("a late twin's error names an earlier event with %s, and keeps its advice", async (_, id, named) => {
+  const h = await aPaymentBy('current', id);
+  h.clock.advance(days(15));
+
+  await h.current.deliver('ledger', { id: 'twin', type: 'paid' });
+
+  const [{ lastError }] = await h.json('dlq list');
+  expect(lastError.message).toContain(named);
+  expect(lastError.message).toMatch(/eploy and redrive$/);
+});
 
 it('keeping a name that TTL has just deleted creates no partial row', async () => {
   const h = await aPaymentBy('earlier');
@@ -93,7 +107,7 @@ describe('with a name that three later events give again after the dedup window'
   it('the error names forever and the own ID, and not inbox clear', async () => {
     const [{ message }] = await (await afterRenewals()).parked();
 
-    expect(message).toMatch(/forever: true.*own ID.* ledger#first$/);
+    expect(message).toMatch(/^ledger first .*forever: true.*own ID/);
     expect(message).not.toContain('clear');
   });
 
