@@ -24,7 +24,7 @@ const common = {
   logLevel: 'warning',
 } satisfies BuildOptions;
 const builds = await Promise.all([
-  build({ ...common, entryPoints: [entry], outExtension: { '.js': '.cjs' }, platform: 'node', target: 'node20' }),
+  build({ ...common, entryPoints: [entry], outExtension: { '.js': '.cjs' }, platform: 'node', target: 'node26' }),
   // On the neutral platform, importing a Node.js module fails the build.
   build({
     ...common,

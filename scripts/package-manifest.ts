@@ -85,8 +85,7 @@ export function packageManifest() {
       'inbox',
       'outbox',
     ],
-    // The oldest version that the CDK supports. The functions themselves run on Node 24.
-    engines: { node: '>=20' },
+    engines: { node: '>=26' },
     // There is no "type" field, because Jest cannot `require` an ES module, and `.d.ts` files would be treated as ESM.
     bin: { oncehook: 'bin/oncehook.cjs' },
     main: codeOf(ENTRY_POINTS['.']),

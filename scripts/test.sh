@@ -1,10 +1,8 @@
 # `npm test`, which puts node_modules/.bin on the PATH. Its arguments go to Vitest.
 set -e
 
-# With `ignore-scripts`, npm has neither linked the clone's Node.js nor run `pretest`.
-node scripts/link-node.cjs --if-needed
-hash -r
-node packages/local/require-node.cjs
+# With `ignore-scripts`, npm has not run `pretest`.
+node bin/require-node.cjs
 
 node test/unit/imports/check-clone.ts
 npm run --silent typecheck

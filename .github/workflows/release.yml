@@ -23,7 +23,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - name: Require the main branch
         if: ${{ !inputs.dry-run }}
         run: test "$GITHUB_REF" = refs/heads/main
@@ -42,7 +42,7 @@ jobs:
       id-token: write # npm's trusted publishing uses this instead of a stored token
     steps:
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v7
         with: { name: release }
       - run: |

@@ -70,15 +70,7 @@ export const REQUEST_TIMEOUTS = { connectionTimeout: 10_000, requestTimeout: 10_
 
 /** The IAM prefixes of the services that the CLI calls. */
 export type ServiceName =
-  | 'cloudformation'
-  | 'cloudwatch'
-  | 'dynamodb'
-  | 'events'
-  | 'lambda'
-  | 's3'
-  | 'secretsmanager'
-  | 'sns'
-  | 'sqs';
+  'cloudformation' | 'cloudwatch' | 'dynamodb' | 'events' | 'lambda' | 's3' | 'secretsmanager' | 'sns' | 'sqs';
 
 const TITLES: Readonly<Record<ServiceName, string>> = {
   cloudformation: 'CloudFormation',

@@ -24,12 +24,7 @@ export type OwnTable = 'inbox' | 'outbox' | 'sequences';
 
 /** The event source of a mapping. */
 export type MappingOrigin =
-  | 'events queue'
-  | 'outbox stream'
-  | 'outbox queue'
-  | 'deliveries queue'
-  | 'history queue'
-  | `${DlqName} DLQ`;
+  'events queue' | 'outbox stream' | 'outbox queue' | 'deliveries queue' | 'history queue' | `${DlqName} DLQ`;
 
 /** What determines how far back event history reaches. */
 export interface HistorySpan {

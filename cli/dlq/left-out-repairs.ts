@@ -3,7 +3,6 @@
  * must not decide about a repair.
  */
 import { forTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
-import { groupBy } from '../base/group-by.ts';
 import type { Terminal } from '../base/ports.ts';
 import { plural, printable, shellWord } from '../base/printable.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
@@ -25,7 +24,7 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
   };
 
   function note(terminal: Pick<Terminal, 'note'>): void {
-    for (const [source, { length }] of groupBy(keys, (key) => withoutTenant(splitKey(key).source))) {
+    for (const [source, { length }] of Map.groupBy(keys, (key) => withoutTenant(splitKey(key).source))) {
       const options = Object.entries({
         queue,
         source: forTenant(source, tenant),

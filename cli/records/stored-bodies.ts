@@ -23,7 +23,7 @@ export async function listBodies({ history }: HistoryServices): Promise<readonly
   const add = (id: string, isQueued: boolean) =>
     places.push({ id, isQueued, source: id.slice(0, id.lastIndexOf('/')).replace('/tenant-', '/') });
   async function read(partition: string): Promise<void> {
-    for (let from: string | undefined = '0'; from !== undefined; ) {
+    for (let from: string | undefined = '0'; from !== undefined;) {
       const page = await history.query({ index: HISTORY.timeIndex, partition, from, limit: KEYS_PER_QUERY });
       for (const { key } of page) add(key, false);
       from = page.length < KEYS_PER_QUERY ? undefined : `${page.at(-1)?.position}0`;

@@ -5,7 +5,7 @@ const GENERATED = ['node_modules', 'cdk.out', '.oncehook', 'package-lock.json', 
 
 /**
  * The files under a folder, except those that tools generate. A recursive `readdirSync` cannot skip a folder, so it would
- * read all of `node_modules`, and Node.js 20 has no `globSync`.
+ * read all of `node_modules`.
  */
 export const listFiles = (folder: string): readonly string[] =>
   readdirSync(folder, { withFileTypes: true })

@@ -22,5 +22,4 @@ type AcceptedHandler<Body> = {
 
 /** A `TenantHandler`, or a rule that has one. @inline */
 export type TenantEntry<Body, Without extends keyof EventRule = never> =
-  | AcceptedHandler<Body>
-  | (Omit<EventRule<Body>, 'handle' | Without> & { readonly handle: AcceptedHandler<Body> });
+  AcceptedHandler<Body> | (Omit<EventRule<Body>, 'handle' | Without> & { readonly handle: AcceptedHandler<Body> });

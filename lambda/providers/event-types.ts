@@ -296,19 +296,10 @@ export type MetaEventType =
   | 'phone_number_quality_update';
 
 export type MailgunEventType =
-  | 'accepted'
-  | 'clicked'
-  | 'complained'
-  | 'delivered'
-  | 'failed'
-  | 'opened'
-  | 'unsubscribed';
+  'accepted' | 'clicked' | 'complained' | 'delivered' | 'failed' | 'opened' | 'unsubscribed';
 
 export type DiscordEventType =
-  | 'APPLICATION_AUTHORIZED'
-  | 'APPLICATION_DEAUTHORIZED'
-  | 'ENTITLEMENT_CREATE'
-  | 'QUEST_USER_ENROLLMENT';
+  'APPLICATION_AUTHORIZED' | 'APPLICATION_DEAUTHORIZED' | 'ENTITLEMENT_CREATE' | 'QUEST_USER_ENROLLMENT';
 
 export type SendgridEventType =
   | 'bounce'

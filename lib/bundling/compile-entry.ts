@@ -41,7 +41,7 @@ export async function compileEntry(entry: string, oncehook: string, bundling: Bu
         'import.meta.url': url,
       },
       banner: {
-        js: `const require=(await import('node:module')).createRequire(${filename});globalThis.process.getBuiltinModule??=require;`,
+        js: `const require=(await import('node:module')).createRequire(${filename});`,
       },
       plugins: [linkOncehook(oncehook), plugin, otherFilesAsText(bundling)],
     });

@@ -21,7 +21,7 @@ type Job = Pick<BundleJob, 'entry' | 'bundling' | 'layers' | 'target'>;
 
 /** Where Lambda unpacks layers. @see https://docs.aws.amazon.com/lambda/latest/dg/packaging-layers.html */
 const LAYER_ROOT = '/opt/';
-const LAYER_MODULES = ['nodejs', 'nodejs/node24'];
+const LAYER_MODULES = ['nodejs', 'nodejs/node26'];
 
 /** Marks this plugin's own calls to esbuild's resolver. */
 const OWN_CALL = Symbol('own call');

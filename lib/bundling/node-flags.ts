@@ -7,5 +7,5 @@ export const DISABLED_FEATURES: readonly string[] = ['experimental-require-modul
  */
 export const lambdaNodeFlags = (nodeOptions = ''): readonly string[] =>
   DISABLED_FEATURES.map((feature) => (nodeOptions.includes(`--${feature}`) ? `--${feature}` : `--no-${feature}`))
-    // Synthesis may run on a version of Node.js that predates a flag.
+    // Synthesis may run on a later version of Node.js, which can drop an experimental flag.
     .filter((flag) => process.allowedNodeEnvironmentFlags.has(flag));

@@ -6,9 +6,9 @@
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 
-const NEEDED = '22.18';
+const NEEDED = 26;
 
-if (process.versions.node.localeCompare(NEEDED, 'en', { numeric: true }) < 0) {
+if (Number.parseInt(process.versions.node, 10) < NEEDED) {
   console.error(`oncehook: the local emulator needs Node ${NEEDED} or later; this is ${process.versions.node}`);
   process.exit(1);
 }

@@ -48,6 +48,8 @@ export async function renderApiPages(
       ...OPTIONS,
       out,
       sortEntryPoints: false,
+      // `npm run typecheck` does that, with a TypeScript that knows `JSON.rawJSON`.
+      skipErrorChecking: true,
       tsconfig: join(import.meta.dirname, 'tsconfig.api.json'),
       entryPoints: Object.values(entryPoints).map((file) => join(root, file)),
     });

@@ -24,7 +24,7 @@ export function addUnexportedTypes(context: Context): void {
   const added = new Set<ts.Symbol>();
   for (const module of context.project.children ?? []) {
     // An added type can name further types, so this repeats until a pass adds nothing.
-    for (let before = -1; before < added.size; ) {
+    for (let before = -1; before < added.size;) {
       before = added.size;
       for (const reference of undescribedTypes(module)) {
         const symbol = symbolOf(program, reference);

@@ -21,7 +21,7 @@ function follow(start: string, files: Files, { bundling, environment, edit }: St
   const job = { entry: join(root, 'lambda/webhooks.ts'), runtime: 'dist/runtime', outdir: aFolder() };
   const messages: string[] = [];
   const advised: string[] = [];
-  for (let code = start; ; ) {
+  for (let code = start; ;) {
     folderWith({ 'lambda/webhooks.ts': `${IMPORTS}\n${code}\n${SOURCES}` }, root);
     try {
       const { bundles, warnings } = bundleFunctions({ ...job, ...props, target: 'host' });

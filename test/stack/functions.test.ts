@@ -20,10 +20,10 @@ describe('the functions', () => {
     expect([consuming, delivering, reconciling].map(({ length }) => length)).toEqual([most - 1, most - 1, most]);
   });
 
-  it('run Node 24 on arm64 and log JSON', () => {
+  it('run Node 26 on arm64 and log JSON', () => {
     for (const { Properties } of functions) {
       expect(Properties).toMatchObject({
-        Runtime: 'nodejs24.x',
+        Runtime: 'nodejs26.x',
         Architectures: ['arm64'],
         Handler: 'index.handler',
         LoggingConfig: { LogFormat: 'JSON' },

@@ -6,8 +6,8 @@ const functionOf = (context: Readonly<Record<string, unknown>> = {}) =>
   lambda(aStack({ context }).template, 'Receive').Properties;
 
 describe('the receive function', () => {
-  it('runs Node 24 on arm64', () => {
-    expect(functionOf()).toMatchObject({ Runtime: 'nodejs24.x', Architectures: ['arm64'], Handler: 'index.handler' });
+  it('runs Node 26 on arm64', () => {
+    expect(functionOf()).toMatchObject({ Runtime: 'nodejs26.x', Architectures: ['arm64'], Handler: 'index.handler' });
   });
 
   it.each([{}, { receiveTimeoutSeconds: '3' }, { receiveTimeoutSeconds: 29 }])(

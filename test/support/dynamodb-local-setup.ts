@@ -19,7 +19,7 @@ let stop: () => Promise<void> = async () => {};
 export async function setup(project: TestProject): Promise<void> {
   const java = isInstalled() ? await findJava(process.env) : undefined;
   if (java === undefined) {
-    const problem = 'DynamoDB Local needs Java 11 or later, and is installed by npm run test:suite dynamodb-local.';
+    const problem = 'DynamoDB Local needs Java 25 or later, and is installed by npm run test:suite dynamodb-local.';
     if (process.env['ONCEHOOK_REQUIRE_JAVA'] !== undefined) throw new Error(problem);
     console.warn(`${problem} The "${project.name}" project uses the embedded DynamoDB instead.`);
     return;

@@ -4,7 +4,6 @@ import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ECHO_HEADER, type Permission } from '../../../lambda/core/self-test.ts';
 import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { hasTenants } from '../../base/known-source.ts';
 import { plural } from '../../base/printable.ts';
 import { type Finding, fail, ok, runCheck, skip, warn } from '../check.ts';
@@ -77,7 +76,7 @@ function reportInconclusive(check: string, permissions: readonly Permission[] | 
   const reason = 'AWS may reject an invalid test request before it checks permissions';
   if (permissions === undefined)
     return [skip(check, `some checks prove nothing, because ${reason}. Upgrade and deploy to see which.`)];
-  const list = [...groupBy(permissions, ({ resource }) => resource)].map(
+  const list = [...Map.groupBy(permissions, ({ resource }) => resource)].map(
     ([resource, group]) => `${[...new Set(group.map(({ action }) => action))].join(', ')} on ${resource}`,
   );
   return list.length === 0 ? [] : [skip(check, `not confirmed, because ${reason}: ${list.join('; ')}`)];

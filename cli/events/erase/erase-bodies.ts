@@ -8,7 +8,6 @@ import { originalSource } from '../../../lambda/core/repair.ts';
 import { between, days, epochMs, plus } from '../../../lambda/core/time.ts';
 import { TOMBSTONE_DAYS } from '../../../lambda/extensions/history/records/history-record.ts';
 import { findSettled } from '../../../lambda/keep/settled.ts';
-import { groupBy } from '../../base/group-by.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { printable, shellWord } from '../../base/printable.ts';
 import { eraseBodies, noteNeededBodies, readBodyHashes } from '../../dlq/erase-bodies.ts';
@@ -51,8 +50,8 @@ export async function eraseLoose(
   const known = [...events, ...(await findErasedWithData(services, {}, []))];
   for await (const page of searchHistory(services, { timelines: ['queued', 'parked'] })) known.push(...page.events);
   const waiting = [...known.filter(isUnfinished), ...(await findPossiblyBackfilled(services, events))];
-  const byBody = groupBy(waiting, ({ record, inbox }) => record?.bodyHash ?? inbox?.row.bodyHash.slice(0, 16));
-  const byEntry = groupBy(waiting, ({ inbox }) => inbox?.row.entryHash);
+  const byBody = Map.groupBy(waiting, ({ record, inbox }) => record?.bodyHash ?? inbox?.row.bodyHash.slice(0, 16));
+  const byEntry = Map.groupBy(waiting, ({ inbox }) => inbox?.row.entryHash);
   const firstArrivals = new Set(
     events.map(({ inbox }) => `${inbox?.row.bodyHash.slice(0, 16)} ${inbox?.row.entryHash}`),
   );

@@ -4,7 +4,6 @@ import { inboxKey, isBodyEventId, sha256Hex, withoutDigest } from '../../../lamb
 import { withoutTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../../lambda/core/repair.ts';
 import type { StoredEvent } from '../../aws/operator-history.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { type ProviderOf, readEntries, readProviders } from '../../records/batch-entries.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { type KnownEvent, type RecordedEvent, splitKey, summaryOf } from '../../records/event-summary.ts';
@@ -18,7 +17,7 @@ export type BodyMatch = Awaited<ReturnType<Awaited<ReturnType<typeof createMatch
 export async function createMatchBody(services: HistoryServices, selected: readonly KnownEvent[], filter: EventFilter) {
   const providerOf = await readProviders(services);
   const wanted = await identifySelected(services, selected, providerOf);
-  const byName = groupBy(wanted, ({ name }) => name);
+  const byName = Map.groupBy(wanted, ({ name }) => name);
   const keysNamed = (name: string): readonly string[] => byName.get(name)?.map(({ key }) => key) ?? [];
   const hasValue = createHasMention(valuesIn(filter));
   const hasText = filter.payloadValue === undefined ? createHasMention(tagsIn(filter)) : hasValue;
@@ -90,7 +89,7 @@ async function nameOthers(
 /** An erased event has no payload. Its row still has its hashes, and its ID is the provider's unless its source changed it. */
 async function identifySelected(services: HistoryServices, selected: readonly KnownEvent[], providerOf: ProviderOf) {
   const batchOf = ({ record }: KnownEvent) => (typeof record?.itemIndex === 'number' ? record.bodyId : undefined);
-  const batches = await mapConcurrently([...groupBy(selected, batchOf)], AT_ONCE, async ([bodyId, batch]) => {
+  const batches = await mapConcurrently([...Map.groupBy(selected, batchOf)], AT_ONCE, async ([bodyId, batch]) => {
     const first = bodyId === undefined ? undefined : batch[0]?.record;
     const loaded = first && (await (await services.history.loadMany([first]))(first));
     const read = typeof loaded === 'object' ? await readEntries(loaded, providerOf(loaded.source)) : undefined;

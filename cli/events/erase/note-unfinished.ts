@@ -1,6 +1,5 @@
 /** Tells an operator what is still unfinished, so that stopping or erasing a customer does not look complete. */
 import { eventOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
-import { groupBy } from '../../base/group-by.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { plural, printable, shellWord } from '../../base/printable.ts';
 import { type SourceFilter, sourceFlags } from '../../base/source-filter.ts';
@@ -91,6 +90,6 @@ function splitIds(ids: readonly string[]): readonly (readonly string[])[] {
 
 /** The commands for each source, with the IDs of its events. */
 const forEachSource = (command: string, events: readonly ReturnType<typeof splitKey>[]): readonly string[] =>
-  [...groupBy(events, ({ source }) => source)].flatMap(([source, ofSource]) =>
+  [...Map.groupBy(events, ({ source }) => source)].flatMap(([source, ofSource]) =>
     splitIds(ofSource.map(({ eventId }) => eventId)).map((ids) => suggest(command, source, ...ids)),
   );

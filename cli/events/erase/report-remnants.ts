@@ -2,7 +2,6 @@
 import { consumerKey, OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import { type RowState, stateOf } from '../../../lambda/core/inbox/row-state.ts';
 import { QUEUE_RETENTION } from '../../../lambda/extensions/history/records/history-record.ts';
-import { groupBy } from '../../base/group-by.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { printable, shellWord } from '../../base/printable.ts';
 import { suggest } from '../../base/suggest.ts';
@@ -31,7 +30,7 @@ export async function noteRemnants(
   if (remnants.length === 0) return;
   const events = await readEventsOf(services, remnants);
   const rows = await readRows(services.inbox, remnants.map(rowKeyOf));
-  for (const same of groupBy(remnants, (each) => each.webhookId ?? rowKeyOf(each)).values()) {
+  for (const same of Map.groupBy(remnants, (each) => each.webhookId ?? rowKeyOf(each)).values()) {
     const [remnant] = same;
     if (remnant === undefined) continue;
     const facts = { event: events.get(remnant.key), places: placesOf(same), why: `--reason ${shellWord(reason)}` };

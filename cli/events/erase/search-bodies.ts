@@ -10,7 +10,6 @@ import { type EpochMs, epochMs, plus, seconds } from '../../../lambda/core/time.
 import type { HistoryRecord } from '../../../lambda/extensions/history/records/history-record.ts';
 import { bodyHashOf, type DeadLetter } from '../../../lambda/keep/dead-letter.ts';
 import type { StoredEvent } from '../../aws/operator-history.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { matchesSource } from '../../base/source-filter.ts';
 import { type Entry, isBatched, readProviders } from '../../records/batch-entries.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
@@ -64,7 +63,7 @@ export async function searchBodies(
   const [providerOf, match] = [await readProviders(services), await createMatchBody(services, selected, filter)];
   const [sources, own] = [
     new Set(selected.map((event) => originalSource(summaryOf(event).source))),
-    groupBy(selected, ({ record }) => record?.bodyId),
+    Map.groupBy(selected, ({ record }) => record?.bodyId),
   ];
   const copies = new Set(selected.map(({ record }) => withoutReceipt(record?.bodyId)));
   const receipts = new Map(selected.map(({ record }) => [record?.bodyHash, record?.receivedAt]));

@@ -5,7 +5,6 @@ import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts
 import type { EpochMs } from '../../../lambda/core/time.ts';
 import { describeValue } from '../../../lambda/extensions/history/records/effects.ts';
 import { type Emitted, type ItemChange, looksLikeTime } from '../../base/dry-run-protocol.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { plural } from '../../base/printable.ts';
 
 export interface PlannedChanges {
@@ -32,7 +31,7 @@ export function createPlannedChanges(): PlannedChanges {
       emitted.push(...messages);
     },
     *lines() {
-      for (const [, ofTable] of groupBy([...items.values()], ({ table }) => table))
+      for (const [, ofTable] of Map.groupBy([...items.values()], ({ table }) => table))
         for (const item of ofTable) yield* itemAsLines(item).map(escapeControls);
       for (const { topic, payload } of emitted) yield escapeControls(`Emit ${topic}: ${payload}`);
     },
@@ -52,7 +51,7 @@ export function createPlannedChanges(): PlannedChanges {
         if (amounts.has(name)) yield escapeControls(`Total change of ${name}: ${sum.gt(0) ? '+' : ''}${sum.toFixed()}`);
       const times = [...totals.keys()].filter((name) => !amounts.has(name));
       if (times.length > 0) yield escapeControls(`No total for what looks like a time: ${times.join(', ')}`);
-      for (const [topic, { length }] of groupBy(emitted, (each) => each.topic))
+      for (const [topic, { length }] of Map.groupBy(emitted, (each) => each.topic))
         yield escapeControls(`Total of ${topic}: ${plural(length, 'message')}`);
     },
   };

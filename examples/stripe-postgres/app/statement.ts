@@ -15,7 +15,7 @@ export interface Entry {
 
 /** Yields every change of an account's balance, newest first. The changes add up to the balance. */
 export async function* statement(ledger: Ledger, accountId: string): AsyncGenerator<Entry> {
-  for (let before = Number.MAX_SAFE_INTEGER; ; ) {
+  for (let before = Number.MAX_SAFE_INTEGER; ;) {
     const isOlder = and(eq(entries.accountId, accountId), lt(entries.entryId, before));
     const page = await ledger.select().from(entries).where(isOlder).orderBy(desc(entries.entryId)).limit(PAGE_ENTRIES);
     for (const { entryId, at, cause, change } of page) {

@@ -1,7 +1,6 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
-import { deferred } from '../../core/deferred.ts';
 import type { HttpPost, PostRequest, PostResult } from '../../core/ports.ts';
 import { type DurationMs, milliseconds } from '../../core/time.ts';
 import { ADDRESS_REFUSED, createCheckedLookup } from './checked-lookup.ts';
@@ -73,7 +72,7 @@ function send(
   onConnect: () => void,
 ): Promise<PostResult> {
   const { headers, body, timeout, connectTimeout, wantsDetails, signal } = wanted;
-  const { promise, resolve, reject } = deferred<PostResult>();
+  const { promise, resolve, reject } = Promise.withResolvers<PostResult>();
   let resultSoFar: (() => PostResult) | undefined;
 
   const sent = open(

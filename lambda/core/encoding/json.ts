@@ -39,8 +39,8 @@ export function parseJson(text: string): unknown {
 const FIRST_INDEX = 9e15;
 
 /**
- * A reviver cannot do this. It is several times slower, Node.js 20 gives it no source text, and it overflows the stack at
- * a few thousand levels, which stored bodies can have.
+ * A reviver cannot do this. It is several times slower, and it overflows the stack at a few thousand levels, which stored
+ * bodies can have.
  */
 function restoreNumbers(value: unknown, large: readonly unknown[]): unknown {
   const root = { value };
@@ -56,24 +56,8 @@ function restoreNumbers(value: unknown, large: readonly unknown[]): unknown {
   return root.value;
 }
 
-interface RawJson {
-  rawJSON(text: string): unknown;
-}
-const hasRawJson = (json: object): json is RawJson => 'rawJSON' in json;
-
-/**
- * Returns a value that `JSON.stringify` writes as exactly `text`, which must be a JSON string or number.
- *
- * @throws UserError on Node.js 20, if no such value exists. The CLI turns on `JSON.rawJSON` there, so it never throws.
- */
-export function rawJson(text: string): unknown {
-  if (hasRawJson(JSON)) return JSON.rawJSON(text);
-  const value: unknown = JSON.parse(text);
-  if (JSON.stringify(value) === text) return value;
-  throw new UserError(
-    'This runtime cannot write a large integer as JSON without changing it. Use Node.js 22 or later.',
-  );
-}
+/** Returns a value that `JSON.stringify` writes as exactly `text`, which must be a JSON string or number. */
+export const rawJson = (text: string): unknown => JSON.rawJSON(text);
 
 /**
  * Like `JSON.stringify`, but writes a `bigint` as a number.

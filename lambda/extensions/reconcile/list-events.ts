@@ -30,7 +30,7 @@ export async function* listEvents(listing: Listing, period: Period): AsyncIterab
   const types = [...new Set(checked.flatMap((endpoint) => endpoint.types))];
   const redelivered = new Set<string | undefined>();
   const newestStatus = new Map<string | undefined, number | undefined>();
-  for (let path: string | undefined = api.firstPage({ id: checked[0].id, types }, period); path !== undefined; ) {
+  for (let path: string | undefined = api.firstPage({ id: checked[0].id, types }, period); path !== undefined;) {
     const page = api.readPage(await client.get(path), period);
     for (const { deliveryId, pendingEndpoints, failedStatus } of page.redeliveries ?? []) {
       if (pendingEndpoints === 0) redelivered.add(deliveryId);

@@ -238,8 +238,7 @@ function addOne<Name>(counts: Map<Name, number>, name: Name): void {
 }
 
 type Named =
-  | { readonly event: InboundEvent; readonly problem?: never }
-  | { readonly event: undefined; readonly problem: string };
+  { readonly event: InboundEvent; readonly problem?: never } | { readonly event: undefined; readonly problem: string };
 
 /** Identifies an event as the receiver would. */
 function nameOf(source: Source, { headers, body, sentAt }: SentEvent): Named {

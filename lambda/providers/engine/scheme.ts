@@ -28,13 +28,7 @@ export interface SignedTimestamp {
  * Its value must be a string or a safe integer. If the provider changes it before signing, use a `code` scheme.
  */
 export type SignedPart =
-  | 'body'
-  | 'timestamp'
-  | 'id'
-  | 'method'
-  | 'url'
-  | { readonly text: string }
-  | { readonly json: readonly string[] };
+  'body' | 'timestamp' | 'id' | 'method' | 'url' | { readonly text: string } | { readonly json: readonly string[] };
 
 /** The algorithm of a public key. */
 export type PublicKeyKind = 'ed25519' | 'ecdsa-p256';

@@ -6,7 +6,7 @@ import { charge, checkoutSession, creditPack, customer, paymentIntent } from './
 import { dispute, refund } from './stripe/reversals.ts';
 
 /** The version of the SDK whose types the samples satisfy. */
-const API_VERSION: Stripe.LatestApiVersion = '2026-10-28.endive';
+const API_VERSION: Stripe.LatestApiVersion = '2026-12-16.endive';
 
 /** The first version of each earlier release. @see https://docs.stripe.com/changelog */
 const EARLIER_VERSIONS = ['2024-09-30.acacia', '2025-03-31.basil', '2025-09-30.clover', '2026-03-25.dahlia'];

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 const PROGRAM = resolve(import.meta.dirname, '../oncehook-local.cjs');
 
-it.each(['20.11.0', '22.9.0', '22.17.1'])('the emulator exits with a one-line error on Node %s', (version) => {
+it.each(['20.11.0', '24.22.3', '25.9.0'])('the emulator exits with a one-line error on Node %s', (version) => {
   const older =
     `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });` +
     `require(${JSON.stringify(PROGRAM)})`;
@@ -14,7 +14,7 @@ it.each(['20.11.0', '22.9.0', '22.17.1'])('the emulator exits with a one-line er
   expect({ status, stdout, stderr }).toEqual({
     status: 1,
     stdout: '',
-    stderr: `oncehook: the local emulator needs Node 22.18 or later; this is ${version}\n`,
+    stderr: `oncehook: the local emulator needs Node 26 or later; this is ${version}\n`,
   });
 });
 

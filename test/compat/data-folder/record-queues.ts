@@ -11,6 +11,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalAws } from '../../../packages/local/emulator/local-aws.ts';
+import { parkedIn } from '../../support/parked-in-emulator.ts';
 import { type Contents, hashObjects, QUEUES, RECORDINGS, startOn } from './queue-scenario.ts';
 import { deliver } from './scenario.ts';
 
@@ -40,12 +41,17 @@ try {
   await deliver(aws, 'emitting', 'ada', 3, { filler: randomBytes(20_000).toString('base64') });
   const outcomes = (key: string) =>
     aws.logs.entries.filter((each) => each.functionKey === key && each.fields?.['outcome']);
-  while (outcomes('consume').length === 0) await sleep(100);
+  const kept = async () => (await parkedIn(aws).deadLetters('events')).map(({ message }) => message);
+  const isKept = async () => (await kept()).length > 0 && (await inspect(aws, 'eventsDlq')).length === 0;
+  while (outcomes('consume').length === 0 || !(await isKept())) await sleep(100);
   await aws.mappings.pause();
 
   const messages = Object.fromEntries(await Promise.all(QUEUES.map(async (name) => [name, await inspect(aws, name)])));
+  // The keeper has moved the dead letter from its queue to S3.
+  messages['eventsDlq'] = (await kept()).map(({ messageId, body }) => ({ MessageId: messageId, Body: body }));
   const contents: Contents = { atMs: Date.now(), messages, objects: await hashObjects(aws) };
-  for (const list of [...Object.values(contents.messages), Object.keys(contents.objects)]) assert.equal(list.length, 1);
+  for (const list of Object.values(contents.messages)) assert.equal(list.length, 1);
+  assert.notDeepEqual(contents.objects, {});
   writeFileSync(join(output, 'contents.json'), `${JSON.stringify(contents, null, 2)}\n`);
 } finally {
   await aws.stop();

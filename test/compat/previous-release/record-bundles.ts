@@ -47,7 +47,6 @@ for (const [name, contents] of Object.entries(ENTRIES)) {
     // Leaves the console and `doctor --deep` out of `runtime`.
     external: ['./server/serve.ts', './deep/self-test.ts'],
   });
-  const [bundle] = outputFiles;
-  assert(bundle !== undefined);
-  writeFileSync(join(folder, `${name}.mjs.gz`), gzipSync(bundle.contents, { level: 9 }));
+  for (const bundle of outputFiles)
+    writeFileSync(join(folder, `${name}.mjs.gz`), gzipSync(bundle.contents, { level: 9 }));
 }

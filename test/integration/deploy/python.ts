@@ -8,7 +8,7 @@ import type { TestProject } from 'vitest/node';
 const root = resolve(import.meta.dirname, '../../..');
 const requirements = join(import.meta.dirname, 'requirements.txt');
 
-const NO_PYTHON = 'the deployment tests need Python 3.10 or later, with venv (Debian: apt-get install python3-venv)';
+const NO_PYTHON = 'the deployment tests need Python 3.15 or later, with venv';
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -31,7 +31,7 @@ export async function setup(project: TestProject): Promise<void> {
   project.provide('pythonPrograms', programs);
   if (existsSync(done)) return;
 
-  const { status } = spawnSync('python3', ['-c', 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 10))']);
+  const { status } = spawnSync('python3', ['-c', 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 15))']);
   if (status !== 0) throw new Error(NO_PYTHON);
   console.log('installing the emulator and cfn-lint: once, for about a minute');
   rmSync(place, { recursive: true, force: true });

@@ -7,7 +7,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { mock } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ALTERATIONS } from './alterations.ts';
 import { createComparison } from './compare.ts';
 import type { Judge } from './delivery.ts';
@@ -51,7 +51,7 @@ async function checkSdk(judge: Judge): Promise<void> {
   };
   await ask(TEXT, []);
   for (const alteration of ALTERATIONS) await ask(TEXT, [alteration]);
-  const property = fc.asyncProperty(texts, alterations, async (...delivery) => fc.pre(await ask(...delivery)));
+  const property = fc.asyncProperty(texts, alterations, async (text, altered) => fc.pre(await ask(text, altered)));
   await fc.assert(property, { seed, numRuns: RANDOM_DELIVERIES });
 }
 

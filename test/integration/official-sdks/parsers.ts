@@ -153,7 +153,10 @@ export const PARSERS: readonly Parser[] = [
   {
     sdk: 'svix',
     preset: presets.svix(),
-    typeOf: ({ text, headers }) => typeIn(new SvixWebhook(SECRET).verify(text, { ...headers })),
+    typeOf({ text, headers }) {
+      new SvixWebhook(SECRET).verify(text, { ...headers });
+      return typeIn(JSON.parse(text));
+    },
   },
   {
     sdk: 'twilio',

@@ -18,7 +18,8 @@ const keys = {
 https.get = ((_url: string, callback: (response: unknown) => void) => {
   const response = Object.assign(new PassThrough(), { statusCode: 200 });
   callback(response);
-  return response.end(keys.own.certificate);
+  response.end(keys.own.certificate);
+  return Object.assign(new PassThrough(), { setTimeout() {} });
 }) as unknown as typeof https.get;
 
 /** Builds an SNS message whose body contains both the signed fields and their signature. */

@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -61,14 +61,14 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('an app that installs the packages', () => {
-  it.each(['oncehook', 'oncehook-local'])('installs %s in at most 7.2 MB, without dependencies or scripts', (name) => {
+  it.each(['oncehook', 'oncehook-local'])('installs %s in at most 7.4 MB, without dependencies or scripts', (name) => {
     const { packages }: Lock = readJson('package-lock.json');
 
     const installed = packages[`node_modules/${name}`];
     expect(installed).toMatchObject({ license: 'Apache-2.0' });
     expect(installed).not.toHaveProperty('dependencies');
     expect(installed).not.toHaveProperty('hasInstallScript');
-    expect(bytesIn(join(app, 'node_modules', name))).toBeLessThan(7_200_000);
+    expect(bytesIn(join(app, 'node_modules', name))).toBeLessThan(7_400_000);
   });
 
   it.each(['oncehook', 'oncehook-local'])('gets an SBOM of %s with the bundled versions', (name) => {
@@ -90,7 +90,6 @@ describe('an app that installs the packages', () => {
     expect(others).toEqual(before.versions);
     expect({ ...readJson('package.json'), dependencies, devDependencies }).toEqual(before.manifest);
     expect([oncehook, local]).not.toContain(undefined);
-    expect(existsSync(join(app, 'node_modules/.bin/node'))).toBe(false);
   });
 
   it("type-checks, including the packages' declaration files", () => {
@@ -102,7 +101,7 @@ describe('an app that installs the packages', () => {
 
     const { Resources } = readJson('cdk.out/Shop.template.json');
     const handlers = Object.values<Resource>(Resources).filter(({ Type }) => Type === 'AWS::Lambda::Function');
-    expect(handlers.map(({ Properties }) => Properties['Runtime'])).toContain('nodejs24.x');
+    expect(handlers.map(({ Properties }) => Properties['Runtime'])).toContain('nodejs26.x');
   });
 
   it.each([

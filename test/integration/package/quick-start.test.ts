@@ -17,7 +17,7 @@ beforeAll(async () => {
 
 it('starts the emulator and deduplicates an event', () => expectDedupHit(machine, clone));
 
-it("synthesizes with a global cdk, which does not have the clone's Node.js on its PATH", async () => {
+it('synthesizes with a global cdk', async () => {
   const { devDependencies: versions } = JSON.parse(textOf('package.json'));
   await machine.run(`npm install --global aws-cdk@${versions['aws-cdk']}`);
 

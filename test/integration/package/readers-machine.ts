@@ -17,10 +17,10 @@ type Versions = Readonly<Record<'node' | 'npm', string>>;
 type Machine = ReturnType<typeof useMachine>;
 
 /** The oldest Node.js that the README accepts, and the npm that comes with it. */
-export const OLDEST: Versions = { node: '22.18.0', npm: '10.9.3' };
+export const OLDEST: Versions = { node: '26.0.0', npm: '11.12.1' };
 
 /** The registry lacks these versions of Node.js for Apple silicon, so a Mac gets the tests' own Node.js. */
-export const choosesNode = process.platform === 'linux';
+const choosesNode = process.platform === 'linux';
 
 /** The shell, git and the utilities that git's scripts and install scripts call. */
 const UTILITIES = 'sh git basename dirname sed uname';

@@ -110,7 +110,7 @@ it('db.route runs once more for the events of a period, if the replay is killed 
   onTestFinished(close);
 
   let step = 0;
-  for (let ended = 'killed'; ended === 'killed'; ) {
+  for (let ended = 'killed'; ended === 'killed';) {
     step += 1;
     const h = await aLedger();
     h.release('v1', { on: { paid: forward(url, { secret: 'app', exactlyOnce: true }) } });

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** The oldest Java version that DynamoDB Local runs on. */
-const OLDEST_JAVA = 11;
+/** The oldest Java version that the tests support. */
+const OLDEST_JAVA = 25;
 
 /**
  * Finds a Java that is new enough for DynamoDB Local, first in `JAVA_HOME` and then in `PATH`. Returns `undefined` if

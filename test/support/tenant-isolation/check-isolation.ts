@@ -7,7 +7,7 @@
  * delays another sender is a difference too.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Checkpoint } from '../../../lambda/core/ports.ts';
 import { epochMs } from '../../../lambda/core/time.ts';

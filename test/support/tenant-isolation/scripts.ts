@@ -1,5 +1,5 @@
 /** Generates the scripts of `check-isolation.ts`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 
 const TYPES = ['plain', 'ordered', 'scoped', 'locked', 'twin', 'orderedTwin', 'published', 'orderedPublished'] as const;

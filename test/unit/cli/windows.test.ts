@@ -5,20 +5,19 @@ import { anOperator } from '../../support/cli/an-operator.ts';
 import { root, textOf } from '../../support/docs/pages.ts';
 
 const { scripts } = JSON.parse(textOf('package.json'));
-const WINDOWS_WITH_NODE_22 =
-  "Object.defineProperties(process, { platform: { value: 'win32' }, versions: { value: { node: '22.18.0' } } })";
+const WINDOWS = "Object.defineProperty(process, 'platform', { value: 'win32' })";
 
 function runOnWindows(script: string) {
   const [, program] = scripts[script].split(' ');
-  const args = ['--import', `data:text/javascript,${WINDOWS_WITH_NODE_22}`, program, '--help'];
+  const args = ['--import', `data:text/javascript,${WINDOWS}`, program, '--help'];
   return spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
 }
 
-it.each(['start', 'test', 'verify:aws', 'demo', 'soak'])('npm run %s asks for WSL, not a newer Node.js', (name) => {
+it.each(['start', 'test', 'verify:aws', 'demo', 'soak'])('npm run %s asks for WSL', (name) => {
   expect(runOnWindows(`pre${name}`)).toMatchObject({ status: 1, stderr: expect.stringMatching(/Use WSL: \S+\n$/) });
 });
 
-it('npm run init needs neither WSL nor a newer Node.js', () => {
+it('npm run init does not need WSL', () => {
   expect(runOnWindows('init')).toMatchObject({ status: 0, stderr: '' });
 });
 

@@ -1,5 +1,5 @@
 import { marshall, NumberValueImpl, unmarshall } from '@aws-sdk/util-dynamodb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sizeOfItem } from '../../../lambda/core/encoding/attribute-size.ts';
 import { decodeItem, decodeValue, encodeItem, encodeValue } from '../../../lambda/core/encoding/attribute-value.ts';
@@ -24,16 +24,16 @@ const plain = fc.letrec<{ value: unknown }>((tie) => ({
 })).value;
 
 describe('the DynamoDB attribute value codec', () => {
-  it("encodes an item as the SDK's marshaller does", () => {
-    fc.assert(
+  it("encodes an item as the SDK's marshaller does", async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), plain), (item) => {
         expect(encodeItem(item)).toEqual(marshall(item));
       }),
     );
   });
 
-  it('decodes an encoded item to the original', () => {
-    fc.assert(
+  it('decodes an encoded item to the original', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), plain), (item) => {
         expect(decodeItem(encodeItem(item))).toEqual(item);
         expect(decodeItem(encodeItem(item))).toEqual(unmarshall(marshall(item)));
@@ -41,8 +41,8 @@ describe('the DynamoDB attribute value codec', () => {
     );
   });
 
-  it("does not underestimate an item's size by more than 3 bytes per attribute", () => {
-    fc.assert(
+  it("does not underestimate an item's size by more than 3 bytes per attribute", async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), plain), (item) => {
         const encoded = encodeItem(item);
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { allowsExtraAttempt, decideClaim, type MessageInfo } from '../../../lambda/core/inbox/claim-verdict.ts';
 import type { InboxRow, InboxStatus } from '../../../lambda/core/inbox/inbox-row.ts';
@@ -147,8 +147,8 @@ describe('a claim on an existing inbox row', () => {
     });
   });
 
-  it('respects the lease to the millisecond', () => {
-    fc.assert(
+  it('respects the lease to the millisecond', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 4e12 }), fc.integer({ min: -900_000, max: 900_000 }), (now, left) => {
         const { kind } = decideClaim(row({ leaseUntil: epochMs(now + left) }), 'mine', epochMs(now));
         expect(kind).toBe(left > 0 ? 'in-progress' : 'take-over');
@@ -156,9 +156,9 @@ describe('a claim on an existing inbox row', () => {
     );
   });
 
-  it('never takes over a finished row that has not expired', () => {
+  it('never takes over a finished row that has not expired', async () => {
     const statuses: readonly InboxStatus[] = ['processed', 'superseded'];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...statuses), fc.integer({ min: T0 / 1000 + 1, max: 4e9 }), (status, expiresAt) => {
         expect(decideClaim(row({ status, expiresAt: expiresAt as EpochSeconds }), 'mine', T0).kind).toBe('duplicate');
       }),

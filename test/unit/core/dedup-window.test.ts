@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bornAtMs, expiryOf, mayBeForgotten } from '../../../lambda/core/inbox/dedup-window.ts';
 import { days, epochMs, hours, milliseconds, plus } from '../../../lambda/core/time.ts';
 import { T0 } from '../../support/manual-clock.ts';
 
 describe('the expiry of a row', () => {
-  it('is in whole seconds and never before the window has passed', () => {
-    fc.assert(
+  it('is in whole seconds and never before the window has passed', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 4e12 }), fc.integer({ min: 1, max: 1e11 }), (at, window) => {
         const expiry = expiryOf(epochMs(at), milliseconds(window)) ?? 0;
 

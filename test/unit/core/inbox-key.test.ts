@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bodyEventId, inboxEventId, inboxKey, outboxId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 
@@ -17,8 +17,8 @@ describe('the inbox event ID', () => {
     if (!kept) expect(inboxEventId(id)).toMatch(/^sha256_[0-9a-f]{64}$/);
   });
 
-  it('differs for any two different provider IDs', () => {
-    fc.assert(
+  it('differs for any two different provider IDs', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (one, other) => {
         fc.pre(one !== other);
         expect(inboxEventId(one)).not.toBe(inboxEventId(other));

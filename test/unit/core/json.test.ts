@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts';
 
@@ -23,16 +23,16 @@ describe('the JSON codec', () => {
     expect(parseJson('"9007199254740993"')).toBe('9007199254740993');
   });
 
-  it('preserves every digit of an integer in a round trip', () => {
-    fc.assert(
+  it('preserves every digit of an integer in a round trip', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 38n), max: 10n ** 38n }), (integer) => {
         expect(stringifyJson(parseJson(`{"n":${integer}}`))).toBe(`{"n":${integer}}`);
       }),
     );
   });
 
-  it('matches JSON.parse if there are no large integers', () => {
-    fc.assert(
+  it('matches JSON.parse if there are no large integers', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         expect(stringifyJson(parseJson(text))).toBe(JSON.stringify(JSON.parse(text)));
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Handler, StepOptions } from '../../../lambda/core/handler/handler.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';

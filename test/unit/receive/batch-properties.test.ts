@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type AnyPreset,
@@ -148,7 +148,7 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
     await fc.assert(property, { seed: SEED, numRuns });
   });
 
-  it('keeps the ID of each entry however the entries are regrouped', () => {
+  it('keeps the ID of each entry however the entries are regrouped', async () => {
     const source = sourceOf(preset);
     const idsIn = (batch: readonly { readonly entry: unknown }[]) =>
       eventsIn(source, { body: wrap(batch.map(({ entry }) => entry)) }).map(
@@ -162,6 +162,6 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
       expect(new Set(together.values()).size).toBe(batch.filter(({ expected }) => expected !== 'unusable').length);
     });
 
-    fc.assert(property, { seed: SEED, numRuns: 50 });
+    await fc.assert(property, { seed: SEED, numRuns: 50 });
   });
 });

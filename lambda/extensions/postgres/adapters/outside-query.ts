@@ -5,7 +5,6 @@
  * the pool's queue, it would run after the rollback and commit on its own, once per attempt. So this module delays the
  * query, and sends it only if the handler ends without waiting for it.
  */
-import { deferred } from '../../../core/deferred.ts';
 import { namedError } from '../transaction/errors.ts';
 import { OUTSIDE_WAIT_MS, outsideBlocked } from '../transaction/outside-transaction.ts';
 import { currentOutside, handlerScope, type Outside, type Scope } from '../transaction/scope.ts';
@@ -67,7 +66,7 @@ export interface PooledClient {
  * Limits how long `outsideTransaction` waits for a connection. A connection that arrives too late is released unused.
  */
 export function connectOutside(outside: Outside, connecting: Promise<PooledClient>): Promise<PooledClient> {
-  const connected = deferred<PooledClient>();
+  const connected = Promise.withResolvers<PooledClient>();
   let isOverdue = false;
   const timer = setTimeout(() => {
     isOverdue = true;
@@ -94,7 +93,7 @@ export function connectOutside(outside: Outside, connecting: Promise<PooledClien
 }
 
 function waitForHandler({ statements, handlerEnded }: Scope): Promise<boolean> {
-  const stalled = deferred<boolean>();
+  const stalled = Promise.withResolvers<boolean>();
   let before = statements.progress();
   const timer = setInterval(() => {
     const now = statements.progress();

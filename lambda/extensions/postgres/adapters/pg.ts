@@ -1,5 +1,4 @@
 import { AsyncResource } from 'node:async_hooks';
-import { deferred } from '../../../core/deferred.ts';
 import { memberAt } from '../../../core/unknown-value.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlRow } from '../transaction/database.ts';
@@ -69,7 +68,7 @@ function sendTracked(client: PgClient, args: readonly unknown[], track: Track): 
     return config;
   }
   if (typeof callback !== 'function') return track(() => Promise.resolve(send(args)), sql);
-  const done = deferred<void>();
+  const done = Promise.withResolvers<void>();
   // pg runs callbacks in the async context that opened the socket. Rebind this one, or its queries would be mistaken
   // for Oncehook's own.
   const onResult = AsyncResource.bind((error: unknown, ...results: unknown[]): void => {

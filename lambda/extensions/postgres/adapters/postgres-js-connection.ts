@@ -2,7 +2,6 @@
  * Takes a connection from a postgres.js pool for one transaction. Oncehook sends `COMMIT` and `ROLLBACK` itself, because
  * the library's `begin` rolls back after any failed query, even one that a savepoint has undone.
  */
-import { deferred } from '../../../core/deferred.ts';
 import { memberAt } from '../../../core/unknown-value.ts';
 import type { Scope } from '../transaction/scope.ts';
 import { execute, handlerOf, isVersion4, type PendingQuery, type Sql } from './postgres-js-query.ts';
@@ -53,8 +52,8 @@ interface Connection {
  * rejecting. So this calls `begin` with a callback that never settles, and sends nothing after the rejection.
  */
 async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, scope: Scope): Promise<SqlConnection> {
-  const begun = deferred<Sql>();
-  const lost = deferred<never>();
+  const begun = Promise.withResolvers<Sql>();
+  const lost = Promise.withResolvers<never>();
   lost.promise.catch(() => {});
   let connection: Connection | undefined;
   let isHeld = true;

@@ -1,4 +1,3 @@
-import { deferred } from '../../../core/deferred.ts';
 import { type Context, dispatch, type Library, sendBound, storage } from './context.ts';
 import { createSession } from './session.ts';
 
@@ -63,7 +62,7 @@ const connectionOf = (executeQuery: Connection['executeQuery']): Connection => (
 
 async function checkOut(db: Kysely, context: Context<Kysely>, consumer: Consumer): Promise<unknown> {
   const session = createSession<Kysely, unknown>(context, (command) => ({ rows: [{ command }] }), db);
-  const released = deferred<void>();
+  const released = Promise.withResolvers<void>();
   let real: Promise<Connection> | undefined;
   const connect = (): Promise<Connection> =>
     (real ??= new Promise((resolve, reject) => {

@@ -7,7 +7,6 @@
  */
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import timers from 'node:timers';
-import { deferred } from '../../../core/deferred.ts';
 import { isObject } from '../../../core/unknown-value.ts';
 
 // Captured at import, before a user's test can install fake timers.
@@ -35,7 +34,7 @@ const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
 export function holdResponse(res: ServerResponse): HeldResponse {
   const earlierHeaders = res.getHeaders();
   const listeners = watchListeners(res);
-  const ended = deferred<void>();
+  const ended = Promise.withResolvers<void>();
   const chunks: Uint8Array[] = [];
   let head: { readonly status: number; readonly headers: OutgoingHttpHeaders } | undefined;
   let hasEnded = false;

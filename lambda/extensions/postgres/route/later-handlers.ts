@@ -6,7 +6,6 @@
  * for that, and raises a warning. The commit never waits for this code. Only the response does, briefly, so that the
  * warning can reach the event.
  */
-import { deferred } from '../../../core/deferred.ts';
 import { describeFailure } from '../../../core/failure.ts';
 import type { DurationMs } from '../../../core/time.ts';
 import { fieldsOf, memberAt } from '../../../core/unknown-value.ts';
@@ -39,7 +38,7 @@ export interface LaterHandlers {
 /** @param key The event's inbox key, for the log. */
 export function watchLaterHandlers(warn: Warn, key: string): LaterHandlers {
   const running = new Set<Promise<unknown>>();
-  const failed = deferred<void>();
+  const failed = Promise.withResolvers<void>();
   let failure: { readonly error: unknown } | undefined;
   let isSuccess = false;
   let hasPromises = false;
@@ -78,7 +77,7 @@ export function watchLaterHandlers(warn: Warn, key: string): LaterHandlers {
     async settle(limit, isBlind, onWait) {
       if (failure !== undefined || (running.size === 0 && !isBlind)) return;
       onWait();
-      const overdue = deferred<void>();
+      const overdue = Promise.withResolvers<void>();
       const timer = setTimeout(overdue.resolve, limit);
       await Promise.race([failed.promise, overdue.promise, ...(isBlind ? [] : [Promise.all(running)])]);
       clearTimeout(timer);

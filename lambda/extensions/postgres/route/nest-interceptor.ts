@@ -3,7 +3,6 @@
  * into a 2xx. An interceptor sees both, but runs after the guards, where a signature check would reject every probe.
  * So `db.nodeRoute` runs as middleware, and this interceptor reports the controller's progress to it.
  */
-import { deferred } from '../../../core/deferred.ts';
 import { fieldsOf, memberAt } from '../../../core/unknown-value.ts';
 import { intercept, isFirstWatch } from '../adapters/intercept.ts';
 import { handlerScope } from '../transaction/scope.ts';
@@ -69,7 +68,7 @@ export const nestInterceptor: {
     // NestJS returns an RxJS observable, whose type this package cannot import.
     const source = result as Observable & object;
     const subscribe = (subscriber: Observer): (() => void) => {
-      const controller = deferred<void>();
+      const controller = Promise.withResolvers<void>();
       let hasValue = false;
       track(controller.promise);
       const subscription = source.subscribe({

@@ -4,7 +4,6 @@
  * Such a handler has no single result. It may respond and keep working, or return and respond later. So the transaction
  * commits only when the response has ended and the handler's promise has resolved, and rolls back at the first error.
  */
-import { deferred } from '../../../core/deferred.ts';
 import type { DurationMs } from '../../../core/time.ts';
 import { fieldsOf } from '../../../core/unknown-value.ts';
 import { UserError } from '../../../core/user-error.ts';
@@ -90,8 +89,8 @@ function startHandler(
 ): HandlerRun {
   const held = holdResponse(res);
   const later = watchLaterHandlers(warn, key);
-  const result = deferred<Response>();
-  const released = deferred<void>();
+  const result = Promise.withResolvers<Response>();
+  const released = Promise.withResolvers<void>();
   const statements = handlerScope()?.statements;
   let isDecided = false;
   let pendingCount = 0;

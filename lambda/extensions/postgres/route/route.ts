@@ -20,7 +20,7 @@ async function peekBody(request: Request): Promise<Uint8Array> {
   clones.set(request, clone);
   const reader = clone.body?.getReader();
   const chunks: Uint8Array[] = [];
-  for (let receivedBytes = 0; reader !== undefined && receivedBytes <= MAX_FORWARDED_BYTES; ) {
+  for (let receivedBytes = 0; reader !== undefined && receivedBytes <= MAX_FORWARDED_BYTES;) {
     const { done, value } = await reader.read();
     if (done) break;
     chunks.push(value);

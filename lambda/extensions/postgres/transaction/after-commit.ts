@@ -1,5 +1,4 @@
 import { AsyncResource } from 'node:async_hooks';
-import { deferred } from '../../../core/deferred.ts';
 import { describeFailure } from '../../../core/failure.ts';
 import { UserError } from '../../../core/user-error.ts';
 import type { Effects } from './effects.ts';
@@ -44,7 +43,7 @@ export async function runCallbacks({ callbacks, warn }: Effects, timeoutMs: numb
       }
     }
   };
-  const overdue = deferred<void>();
+  const overdue = Promise.withResolvers<void>();
   const timer = setTimeout(() => {
     warn('after-commit-failed', 'An afterCommit function did not finish in time, and is not retried.');
     overdue.resolve();

@@ -18,7 +18,7 @@ const MAX_DEPTH = 8;
 /** The error and those it wraps. Drizzle wraps in `cause`, Prisma in `meta.driverAdapterError`. */
 function chainOf(error: unknown): readonly object[] {
   const chain: object[] = [];
-  for (let link = error; typeof link === 'object' && link !== null && chain.length < MAX_DEPTH; ) {
+  for (let link = error; typeof link === 'object' && link !== null && chain.length < MAX_DEPTH;) {
     chain.push(link);
     link = memberAt(link, 'cause') ?? memberAt(link, 'meta', 'driverAdapterError');
   }

@@ -2,7 +2,6 @@
  * One run of a transaction, under Oncehook's own timers. The server's timeouts do not help when packets are dropped, and
  * a Lambda timeout would count as a crash.
  */
-import { deferred } from '../../../core/deferred.ts';
 import type { Clock } from '../../../core/ports.ts';
 import { between, type EpochMs } from '../../../core/time.ts';
 import { runCallbacks } from './after-commit.ts';
@@ -73,7 +72,7 @@ export async function runTransaction<T>(
     failure?: { readonly error: unknown };
     isOverdue?: true;
   } = {};
-  const timeout = deferred<never>();
+  const timeout = Promise.withResolvers<never>();
   const wait = connection.availability()?.waitForBegin(() => timeout.reject(new Error('timed out')));
   const timer = setTimeout(() => {
     seen.isOverdue = true;

@@ -2,7 +2,6 @@
  * Work outside the event's transaction can wait for something that the transaction holds, while the handler waits for
  * the work. PostgreSQL cannot see that deadlock, because half of it is in JavaScript.
  */
-import { deferred } from '../../../core/deferred.ts';
 import { UserError } from '../../../core/user-error.ts';
 import type { Effects } from './effects.ts';
 import { namedError } from './errors.ts';
@@ -42,7 +41,7 @@ export async function outsideTransaction<T>(run: () => T | PromiseLike<T>): Prom
   if (scope.phase === 'handler' && (await isPglite(scope, effects))) {
     throw outsideBlocked('outsideTransaction() needs a second connection. Test on a PostgreSQL server, not PGlite.');
   }
-  const failed = deferred<never>();
+  const failed = Promise.withResolvers<never>();
   const outside: Outside = { waits: new Set(), fail: failed.reject };
   const stopWatching = watchLocks(scope, effects, outside);
   // Awaited inside the context, because a library's query starts when it is awaited.

@@ -27,7 +27,6 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { type Deferred, deferred } from '../../../core/deferred.ts';
 import { fieldsOf } from '../../../core/unknown-value.ts';
 import { unwrap } from './ambient-registry.ts';
 import type { Effects } from './effects.ts';
@@ -48,9 +47,9 @@ export interface Scope {
   /** The pools and clients that the transaction was opened on. */
   readonly clients: Set<object>;
   /** Resolves with true when the handler returns or throws, and with false if the transaction times out first. */
-  readonly handlerEnded: Deferred<boolean>;
+  readonly handlerEnded: PromiseWithResolvers<boolean>;
   /** Resolves when the transaction has ended: with true only if it is known to have committed. */
-  readonly committed: Deferred<boolean>;
+  readonly committed: PromiseWithResolvers<boolean>;
   /** The client that was passed to the adapter, unwrapped if it is ambient. */
   adapted: object | undefined;
   /** Set once the transaction has begun. */
@@ -82,8 +81,8 @@ export function createScope(): Scope {
     isTracked: false,
     statements: createStatements(),
     clients: new Set(),
-    handlerEnded: deferred(),
-    committed: deferred(),
+    handlerEnded: Promise.withResolvers(),
+    committed: Promise.withResolvers(),
     adapted: undefined,
     effects: undefined,
     warn(message) {

@@ -68,7 +68,7 @@ function find(pattern: RegExp, sql: string, from: number): RegExpExecArray | nul
 /** Block comments nest. */
 function endOfComment(sql: string, start: number): number {
   let at = start;
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const found = find(COMMENT_MARK, sql, at);
     if (found === null) return sql.length;
     depth += found[0] === '/*' ? 1 : -1;

@@ -20,7 +20,8 @@ export const refund = (origin: Origin): Stripe.Refund => ({
   ...ofPayment(origin),
   reason: 'requested_by_customer',
   ...nulls(
-    'balance_transaction customer_account payment_method receipt_number source_transfer_reversal transfer_reversal',
+    'application balance_transaction customer_account payment_method receipt_number',
+    'source_transfer_reversal transfer_reversal',
   ),
 });
 
@@ -60,7 +61,7 @@ export function dispute(origin: Origin, status: 'needs_response' | 'under_review
       customer_name: CUSTOMER.name,
       enhanced_evidence: {},
       ...nulls(
-        'billing_address cancellation_policy cancellation_policy_disclosure cancellation_rebuttal',
+        'appeal billing_address cancellation_policy cancellation_policy_disclosure cancellation_rebuttal',
         'customer_communication customer_purchase_ip customer_signature duplicate_charge_documentation',
         'duplicate_charge_explanation duplicate_charge_id product_description receipt refund_policy',
         'refund_policy_disclosure refund_refusal_explanation service_date service_documentation shipping_address',

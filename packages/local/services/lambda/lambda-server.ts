@@ -136,7 +136,7 @@ const noFunction = (name: string): ServiceError => ({
 const describeFunction = (spec: FunctionSpec, stack: Pick<DeployedStack, 'createdAtMs' | 'updatedAtMs'>) => ({
   FunctionName: spec.name,
   FunctionArn: spec.arn,
-  Runtime: 'nodejs24.x',
+  Runtime: 'nodejs26.x',
   Handler: spec.handler,
   Timeout: spec.timeoutMs / 1000,
   MemorySize: spec.memoryMb,

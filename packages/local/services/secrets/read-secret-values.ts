@@ -57,7 +57,7 @@ function readBytes(file: string): Uint8Array {
   const bytes = Buffer.alloc(MAX_BYTES + 1);
   const descriptor = openSync(file, 'r');
   try {
-    for (let offset = 0; offset <= MAX_BYTES; ) {
+    for (let offset = 0; offset <= MAX_BYTES;) {
       const count = readSync(descriptor, bytes, { offset });
       if (count === 0) return bytes.subarray(0, offset);
       offset += count;

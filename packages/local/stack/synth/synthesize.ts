@@ -28,8 +28,7 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
     guard: guardian.guard,
     env: {
       // Every reload compiles the CDK again, so share the emulator's cache, which is not in a shared temporary folder.
-      // Node 22 has one from 22.8.
-      NODE_COMPILE_CACHE: module.getCompileCacheDir?.(),
+      NODE_COMPILE_CACHE: module.getCompileCacheDir(),
       ...process.env,
       CDK_DEFAULT_ACCOUNT: LOCAL_ACCOUNT_ID,
       CDK_DEFAULT_REGION: LOCAL_REGION,

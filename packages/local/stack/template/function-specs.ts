@@ -6,7 +6,7 @@ import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import { type Resource, recordOf, type Template } from './template.ts';
 
-const RUNTIME = 'nodejs24.x';
+const RUNTIME = 'nodejs26.x';
 
 /** CloudFormation's defaults: 3 s and 128 MB. */
 const DEFAULT_TIMEOUT_SECONDS = 3;

@@ -61,7 +61,7 @@ it("gives the worker's error at import, and skips the later checks that would wa
 
 it('names the property that validation rejects', async () => {
   expect(await reportOf(verifyWith('validation'))).toMatch(
-    /^\| CloudFormation \| 1 \| \/Resources\/Receive\w+\/Properties\/Runtime: nodejs24\.x is not a valid enum value/m,
+    /^\| CloudFormation \| 1 \| \/Resources\/Receive\w+\/Properties\/Runtime: nodejs26\.x is not a valid enum value/m,
   );
 });
 

@@ -180,7 +180,7 @@ describe('the transaction', () => {
     expect([await route.send(), await route.ids()]).toEqual(['200 applied', ['run 1']]);
   });
 
-  it("keeps the request's clone alive, because Node.js 22.13 cancels the body when it is collected", async () => {
+  it("keeps the request's clone alive, because some releases of Node.js cancel the body when it is collected", async () => {
     const { db } = await anApplication(servers(), PG);
     let clone: WeakRef<Request> | undefined;
     const sent: Request = Object.assign(aForwardedRequest(), {

@@ -182,6 +182,7 @@ describe('a proxy', async () => {
     ['HTTPS_PROXY', '', true],
     ['all_proxy', 'example.test', true],
     ['CDK_PROXY', '*', true],
+    ['npm_config_https_proxy', '', true],
     ['HTTPS_PROXY', 'example.test, 127.0.0.1', false],
     ['HTTP_PROXY', '', false],
   ])(

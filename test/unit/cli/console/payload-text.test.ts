@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { visible } from '../../../../cli/console/web/format.ts';
 import {
@@ -9,11 +9,11 @@ import {
   pageOffsets,
 } from '../../../../cli/console/web/payload-text.ts';
 
-it('indents JSON as JSON.stringify does, whatever its whitespace', () => {
+it('indents JSON as JSON.stringify does, whatever its whitespace', async () => {
   const property = fc.property(fc.jsonValue(), fc.constantFrom('', '\t', ' \r'), (value, gap) => {
     expect(indentJson(JSON.stringify(value, null, gap))).toBe(JSON.stringify(value, null, 2));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 it('keeps numbers, escapes, key order and repeated keys as sent', () => {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prepareDelivery } from '../../../../cli/send/prepare-delivery.ts';
 import { samplesOf } from '../../../../cli/send/samples-of.ts';

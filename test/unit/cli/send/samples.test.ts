@@ -16,9 +16,9 @@ describe('a sample event for oncehook send', () => {
   it.each([
     ['2026-09-30.dahlia', '2026-09-30.dahlia'],
     ['2024-06-20', '2024-06-20'],
-    ['endive', '2026-10-28.endive'],
+    ['endive', '2026-12-16.endive'],
     ['basil', '2025-03-31.basil'],
-    ['zinnia', '2026-10-28.zinnia'],
+    ['zinnia', '2026-12-16.zinnia'],
   ])('of a Stripe source with apiVersion %s has the version %s', async (apiVersion, dated) => {
     const source = requireSignable(sourceOf(stripe({ apiVersion }), 'invoice.paid'));
 

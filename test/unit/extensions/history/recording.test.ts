@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { toEnvelope } from '../../../../lambda/core/queue/envelope.ts';
 import { hours, plus } from '../../../../lambda/core/time.ts';
@@ -90,7 +90,7 @@ describe('recording event history', () => {
     expect(h.warnings).toEqual(['history tags were dropped']);
   });
 
-  it('gives a record the same state and expiry, even if its writes are reordered or repeated', () => {
+  it('gives a record the same state and expiry, even if its writes are reordered or repeated', async () => {
     const envelope = toEnvelope(anEvent());
     const states = fc.array(fc.constantFrom('accepted', 'queued', 'parked', 'finished'), { maxLength: 6 });
     const runs = fc.tuple(states, fc.constantFrom('parked', 'finished')).chain(([before, last]) => {
@@ -102,7 +102,7 @@ describe('recording event history', () => {
         fc.shuffledSubarray([...changes, ...changes], { minLength: changes.length * 2 }),
       );
     });
-    fc.assert(
+    await fc.assert(
       fc.property(runs, ([last, changes]) => {
         const record = changes.reduce(applyChange, newRecord('shop#e1', envelope, 30));
         expect([record.state, record.expiresAt === undefined]).toEqual([last, isRetained(record)]);

@@ -1,5 +1,5 @@
 /** PGlite is the judge: it runs each script, and the scanner must agree with what it did. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createEffects } from '../../../../lambda/extensions/postgres/transaction/effects.ts';
 import { statementsOf } from '../../../../lambda/extensions/postgres/transaction/sql-text.ts';

@@ -1,6 +1,6 @@
 import type { TransactWriteItem as SdkWrite, UpdateItemInput } from '@aws-sdk/client-dynamodb';
 import { marshall, NumberValueImpl } from '@aws-sdk/util-dynamodb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Work } from '../../../../lambda/oncehook.ts';
 import { attempt } from '../../../../lambda/testing.ts';

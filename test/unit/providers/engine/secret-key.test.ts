@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Webhook } from 'standardwebhooks';
 import { describe, expect, it } from 'vitest';
 import type { SecretFormat } from '../../../../lambda/providers/engine/scheme.ts';
@@ -66,8 +66,8 @@ describe('a base64 secret', () => {
     expect(examineSecret(BASE64, secret)).toBe('empty');
   });
 
-  it('of random bytes decodes to those bytes, and the Standard Webhooks SDK accepts it', () => {
-    fc.assert(
+  it('of random bytes decodes to those bytes, and the Standard Webhooks SDK accepts it', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 64 }), fc.boolean(), (bytes, prefixed) => {
         const secret = `${prefixed ? 'whsec_' : ''}${Buffer.from(bytes).toString('base64')}`;
 
@@ -77,8 +77,8 @@ describe('a base64 secret', () => {
     );
   });
 
-  it('of random text is accepted only if the Standard Webhooks SDK accepts it too', () => {
-    fc.assert(
+  it('of random text is accepted only if the Standard Webhooks SDK accepts it too', async () => {
+    await fc.assert(
       fc.property(fc.stringMatching(/^[A-Za-z0-9+/=_-]{1,12}$/), (secret) => {
         fc.pre(decodeSecret(BASE64, secret) !== undefined);
 

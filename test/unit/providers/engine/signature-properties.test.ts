@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type EpochSeconds, epochMs, toEpochSeconds } from '../../../../lambda/core/time.ts';
 import type { Scheme } from '../../../../lambda/providers/engine/scheme.ts';
@@ -59,8 +59,8 @@ const accepts = (
 ): boolean => verifySignature(scheme, { headers, body }, secrets, epochMs(at * 1000)).kind === 'verified';
 
 describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
-  it('accepts any bytes that were signed', () => {
-    fc.assert(
+  it('accepts any bytes that were signed', async () => {
+    await fc.assert(
       fc.property(deliveries, (delivery) => {
         const headers = signDelivery(scheme, SECRET, delivery);
 
@@ -71,8 +71,8 @@ describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
     );
   });
 
-  it('rejects a body with one flipped bit', () => {
-    fc.assert(
+  it('rejects a body with one flipped bit', async () => {
+    await fc.assert(
       fc.property(deliveries, fc.nat(), (delivery, position) => {
         fc.pre(delivery.body.byteLength > 0);
         const headers = signDelivery(scheme, SECRET, delivery);
@@ -84,8 +84,8 @@ describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
     );
   });
 
-  it('rejects a body that lost or gained bytes at either end', () => {
-    fc.assert(
+  it('rejects a body that lost or gained bytes at either end', async () => {
+    await fc.assert(
       fc.property(deliveries, fc.uint8Array({ minLength: 1, maxLength: 5 }), (delivery, extra) => {
         const headers = signDelivery(scheme, SECRET, delivery);
         const changed = [
@@ -101,8 +101,8 @@ describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
     );
   });
 
-  it('rejects a signature, timestamp or ID header with one flipped bit', () => {
-    fc.assert(
+  it('rejects a signature, timestamp or ID header with one flipped bit', async () => {
+    await fc.assert(
       fc.property(deliveries, fc.nat(), fc.nat(), fc.integer({ min: 0, max: 6 }), (delivery, which, where, bit) => {
         const headers = signDelivery(scheme, SECRET, delivery);
         const names = Object.keys(headers);
@@ -118,8 +118,8 @@ describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
     );
   });
 
-  it('rejects a header that was truncated or extended', () => {
-    fc.assert(
+  it('rejects a header that was truncated or extended', async () => {
+    await fc.assert(
       fc.property(deliveries, fc.nat(), fc.stringMatching(/^[A-Za-z0-9+/=]{1,8}$/), (delivery, length, extra) => {
         const headers = signDelivery(scheme, SECRET, delivery);
         for (const [name, value] of Object.entries(headers)) {
@@ -133,9 +133,9 @@ describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
     );
   });
 
-  it('rejects random headers without throwing', () => {
+  it('rejects random headers without throwing', async () => {
     const texts = fc.oneof(fc.string({ unit: 'binary', maxLength: 100 }), fc.stringMatching(/^[tv1=,; .0-9a]{0,60}$/));
-    fc.assert(
+    await fc.assert(
       fc.property(deliveries, fc.array(texts, { minLength: 3, maxLength: 3 }), (delivery, values) => {
         const names = Object.keys(signDelivery(scheme, SECRET, delivery));
         const headers = Object.fromEntries(names.map((name, index) => [name, values[index] ?? '']));

@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { DatabaseSync } from 'node:sqlite';
+import { DatabaseSync } from 'node:sqlite';
 import type { AttributeDefinition, GlobalSecondaryIndex } from '@aws-sdk/client-dynamodb';
 import { oneLine, UserError } from '../../../../../lambda/core/user-error.ts';
 import { DynamoDbError } from './errors.ts';
@@ -38,9 +38,7 @@ export function importDynamoDbLocal(file: string, run: Run): string {
     for (const suffix of ['', '-journal']) {
       if (existsSync(file + suffix)) copyFileSync(file + suffix, join(folder, `copy${suffix}`));
     }
-    // Loaded on demand, because Node 22 prints a warning for it.
-    const sqlite = process.getBuiltinModule('node:sqlite');
-    database = new sqlite.DatabaseSync(join(folder, 'copy'));
+    database = new DatabaseSync(join(folder, 'copy'));
     const { imported, skipped } = copyTables(database, run);
     const conflicts = skipped === 0 ? '' : ` Skipped ${skipped} that the folder has in a newer version.`;
     return `Imported ${imported} items from ${file}, which is unchanged and no longer used.${conflicts}`;

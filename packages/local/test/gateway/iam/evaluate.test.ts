@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluate } from '../../../gateway/iam/evaluate.ts';
 import { aRole, INBOX, OUTBOX } from '../../fixtures/a-role.ts';
@@ -99,10 +99,10 @@ const statement = fc
   }));
 
 describe('policy evaluation', () => {
-  it('agrees with an independent IAM simulator on random policies', () => {
+  it('agrees with an independent IAM simulator on random policies', async () => {
     const verdicts = new Set<string>();
 
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(statement, { minLength: 1, maxLength: 3 }),
         fc.constantFrom(...ACTIONS),

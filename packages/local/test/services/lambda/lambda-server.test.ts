@@ -107,7 +107,7 @@ describe('the emulated Lambda API', () => {
       State: 'Active',
       Timeout: 10,
       MemorySize: 512,
-      Runtime: 'nodejs24.x',
+      Runtime: 'nodejs26.x',
       Environment: { Variables: { ONCEHOOK_INBOX_TABLE: 'Oncehook-dev-Inbox' } },
       LoggingConfig: { LogGroup: 'Oncehook-dev-ReceiveLogs' },
     });

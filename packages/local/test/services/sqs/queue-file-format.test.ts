@@ -26,7 +26,7 @@ const formatOf = (database: DatabaseSync) => ({
   schema: database.prepare('SELECT name, sql FROM sqlite_schema ORDER BY name').all(),
 });
 
-// fauxqs creates only the tables that are missing, so a new schema needs a migration and a new recording.
+// A new schema needs a migration, which `data-queues.slow.test.ts` tests on the older recordings, and a new recording.
 it('creates the schema of the latest recorded file', () => {
   const files = globSync('*/data/fauxqs.db', { cwd: RECORDINGS }).toSorted(
     new Intl.Collator('en', { numeric: true }).compare,

@@ -50,7 +50,7 @@ describe.each([
 
   it('strands nothing if it was killed at any request, and sends only the messages in flight twice', async () => {
     let step = 0;
-    for (let ended = 'killed'; ended === 'killed'; ) {
+    for (let ended = 'killed'; ended === 'killed';) {
       const h = await aBadRelease();
       step += 1;
 

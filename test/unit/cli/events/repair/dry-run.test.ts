@@ -97,15 +97,6 @@ it.each(['--stop', '--resume', '--json'])('refuses --dry-run with %s', async (fl
   });
 });
 
-it('names the Node.js version that it needs', async () => {
-  const dryRun = withDryRuns(await aBadRelease(), 'unused.ts', []);
-
-  expect(await dryRun(REPAIR, { nodeVersion: '22.17.1' })).toMatchObject({
-    code: 1,
-    notes: expect.stringContaining('needs Node.js 22.18 or later, but this is 22.17.1'),
-  });
-});
-
 it.each([
   ['has no dry run', { 'index.js': '' }],
   ['has another protocol', { 'index.js': '', 'plan-process.mjs': "process.send({ kind: 'started', protocol: 0 });" }],

@@ -82,7 +82,7 @@ describe('events replay with filters', () => {
     const route = await startRoute();
     onTestFinished(route.close);
     let step = 0;
-    for (let ended = 'killed'; ended === 'killed'; ) {
+    for (let ended = 'killed'; ended === 'killed';) {
       const h = await aLedger();
       h.release('v1', { on: { paid: forward(route.url, { secret: 'app' }) } });
       const times: string[] = [];

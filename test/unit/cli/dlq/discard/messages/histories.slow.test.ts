@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { OperatorInbox } from '../../../../../../cli/aws/operator-inbox.ts';
 import { COPIES, DISCARDS, type History, type Mailer, OTHERS, PARKS, REDRIVES, runHistory } from './discard-model.ts';
@@ -11,7 +11,7 @@ const anyActions = (maxLength: number) =>
   });
 
 /** Each history parks the message, adds a copy and discards something, because nothing else can break a rule. */
-const HISTORIES: readonly History[] = fc.sample(
+const HISTORIES: readonly History[] = await fc.sample(
   fc.record({
     isFifo: fc.boolean(),
     hasSteps: fc.boolean(),
