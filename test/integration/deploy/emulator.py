@@ -18,30 +18,18 @@ def wrap(resource_type, action, wrapper):
     handler[action] = wrapper(handler[action])
 
 
-def name_of(arn):
-    """Extracts a secret's name from its ARN, which ends with a hyphen and random characters."""
-    return arn.split(":")[-1].rpartition("-")[0]
-
-
 def create_secret(create):
-    """`Ref` returns the ARN, and a secret that is created without a value stays empty.
+    """A secret that is created without a value stays empty.
 
     https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-secret.html
     """
 
     def wrapped(logical_id, props, stack_name):
-        name, attributes = create(logical_id, props, stack_name)
+        arn, attributes = create(logical_id, props, stack_name)
         if "SecretString" not in props and "GenerateSecretString" not in props:
-            secretsmanager._secrets[name]["Versions"] = {}
-        return attributes["Arn"], attributes
-
-    return wrapped
-
-
-def update_secret(update):
-    def wrapped(arn, old_props, new_props, stack_name, logical_id=None):
-        _, attributes = update(name_of(arn), old_props, new_props, stack_name, logical_id)
-        return attributes["Arn"], attributes
+            _, secret = secretsmanager._resolve(arn)
+            secret["Versions"] = {}
+        return arn, attributes
 
     return wrapped
 
@@ -69,8 +57,6 @@ def create_table(create):
 
 
 wrap("AWS::SecretsManager::Secret", "create", create_secret)
-wrap("AWS::SecretsManager::Secret", "update", update_secret)
-wrap("AWS::SecretsManager::Secret", "delete", lambda delete: lambda arn, props: delete(name_of(arn), props))
 wrap("AWS::DynamoDB::GlobalTable", "create", create_table)
 
 alarm_record = provisioners._cw_metric_alarm_record

@@ -22,7 +22,8 @@ aws_secret_access_key = test
 const folder = mkdtempSync(join(tmpdir(), 'oncehook-verify-'));
 beforeAll(() => {
   const expiresAt = new Date(Date.now() + 15 * 60_000);
-  const accessToken = { accessKeyId: 'login', secretAccessKey: 'test', accountId: '111122223333', expiresAt };
+  const keys = { accessKeyId: 'login', secretAccessKey: 'test', sessionToken: 'test' };
+  const accessToken = { ...keys, accountId: '111122223333', expiresAt };
   const cached = { accessToken, clientId: 'test', refreshToken: 'test', dpopKey: 'test' };
   writeFileSync(join(folder, `${createHash('sha256').update(ROOT_USER).digest('hex')}.json`), JSON.stringify(cached));
   writeFileSync(join(folder, 'config'), CONFIG);
