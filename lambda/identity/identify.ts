@@ -98,6 +98,8 @@ export function identify(
   const isNew = options.receipt === undefined;
   if (parsed.kind === 'parsed' && isNew && (parsed.events.copiedFields ?? 0) > MAX_COPIED_FIELDS)
     return { kind: 'too-large' };
+  if (parsed.kind === 'parsed' && isNew && provider.requiresObject === true && !isRecord(parsed.value))
+    return { kind: 'malformed', reason: 'the body is not a JSON object' };
 
   const bodyHash = sha256Hex(rawBody);
   const headers = Object.fromEntries(

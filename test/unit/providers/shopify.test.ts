@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { shopify } from '../../../lambda/oncehook.ts';
-import type { Delivery } from '../../support/providers/delivery.ts';
+import { type Delivery, identified, sourceOf } from '../../support/providers/delivery.ts';
 import { TEXT } from '../../support/providers/senders.ts';
 import { testPreset } from './contract/preset.ts';
 
@@ -32,6 +32,18 @@ testPreset(
     eventId: 'w-1',
     duplicates: { 'without changes': changed('w-1', 'prices') },
     others: { 'by a subscription to other data': changed('w-2', 'stock') },
+  },
+);
+
+it.each([[[]], [[{ id: 1 }]], [1], [true], [null]])(
+  'shopify() refuses the body %j, as the official SDK does',
+  (body) => {
+    const source = sourceOf(shopify(), 'orders/paid');
+
+    expect(identified(source, { ...order({}), body })).toEqual({
+      kind: 'malformed',
+      reason: 'the body is not a JSON object',
+    });
   },
 );
 
