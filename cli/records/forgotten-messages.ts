@@ -3,13 +3,13 @@
  * renews it. Applying the event again then emits messages that nothing recognizes as duplicates.
  */
 import { Option } from 'commander';
-import { AGE_MARGIN, mayBeForgotten, shareRead } from '../../lambda/core/inbox/dedup-window.ts';
+import { mayBeForgotten, shareRead } from '../../lambda/core/inbox/dedup-window.ts';
 import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { isExpired } from '../../lambda/core/inbox/inbox-row.ts';
 import { once } from '../../lambda/core/once.ts';
-import { days, plus } from '../../lambda/core/time.ts';
+import { days } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { isRemembered } from '../../lambda/process/check-replay.ts';
 import { unavailable } from '../base/expected-error.ts';
 import { deployedWindow } from '../toolkit/deployed-window.ts';
 import { readRows } from './emissions.ts';
@@ -58,8 +58,8 @@ export async function hasForgottenMessages(
   event: InboxRecord,
 ): Promise<boolean> {
   const keys = idsOf(event).map(consumerKey);
-  const rows = [...(await readRows(inbox, keys)).values()];
-  return rows.filter(({ row }) => !isExpired(row, plus(clock.now(), AGE_MARGIN))).length < keys.length;
+  const rows = await readRows(inbox, keys);
+  return keys.some((key) => !isRemembered(rows.get(key)?.row, clock.now()));
 }
 
 /** @throws UserError if applying the event again could repeat a message. */

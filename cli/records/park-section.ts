@@ -8,7 +8,7 @@ export const ERROR_SECTIONS: Readonly<Record<string, readonly string[]>> = {
   'rate-limited': ['TopicPaused'],
   permanent: ['OrderTie', 'MixedUnits', 'LateTwin', 'TwinMismatch', 'MissingId', 'RetryWroteNothing'],
   'no-handler': ['RemovedKey', 'MisspelledKey', 'MissingType'],
-  expired: ['EarlierWindow', 'BeforeCutover', 'ExpiredBatch', 'TwinForgotten', 'EventRowExpired'],
+  expired: ['EarlierWindow', 'BeforeCutover', 'ExpiredBatch', 'TwinForgotten', 'MessagesForgotten', 'EventRowExpired'],
   unconfirmed: ['FailedCall'],
   'unknown-source': ['TenantMismatch'],
 } satisfies Partial<Record<ParkReason, readonly string[]>>;

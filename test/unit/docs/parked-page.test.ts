@@ -510,6 +510,25 @@ describe('old and doubtful events', () => {
     return 200;
   });
 
+  for (const [way, command, emails] of [
+    ['a second receipt is harmless', '--process-expired', 3],
+    ['the credit is made by hand', 'discard', 2],
+  ] as const)
+    walk('MessagesForgotten', way, async (shop, read) => {
+      const paid: Handler = (event, work) => credit(event, work).then(() => mail('receipt')(event, work));
+      await sendTo({ on: { paid } })(shop);
+      await shop.passDays(13);
+      await shop.addByHand(-100);
+      await shop.oncehook('inbox', 'clear', 'ledger', 'evt_2', '--reason', 'the credit was deleted');
+      await shop.passDays(2);
+      await shop.resend('evt_2');
+      if (command === 'discard') await shop.addByHand(100);
+      await (await read())(command);
+      await payAgain(shop);
+      expect(shop.api.sent).toHaveLength(emails);
+      return 200;
+    });
+
   walk('BeforeCutover', 'the old endpoint missed it', async (shop, read) => {
     await shop.deploy({ parkBefore: toIso(shop.clock.now()) });
     await shop.send('evt_2', daysAgo(shop, 1));

@@ -1,0 +1,127 @@
+/** A replay that starts within the dedup window, and runs after the consumer has forgotten the event's messages. */
+import { describe, expect, it } from 'vitest';
+import { hours, toIso } from '../../../lambda/core/time.ts';
+import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
+import { SHOP } from '../../support/flows/a-receiver.ts';
+import { aMailer, mail } from '../../support/history/a-mailer.ts';
+import { broken, DATED } from '../../support/history/a-shared-id.ts';
+
+const receipt = mail('receipt');
+const down: Handler = () => Promise.reject(new Error('503'));
+
+describe.each([
+  ['with a time', DATED],
+  ['without a time', SHOP],
+])('an event %s', (_name, options) => {
+  async function anAppliedEvent(paid = receipt) {
+    const m = await aMailer();
+    const at = toIso(m.clock.now());
+    const deploy = (handler: Handler) =>
+      m.deploySources(defineSources({ ledger: { provider: hmac(options), on: { paid: handler } } }));
+    const deliver = () => m.deliver('e1', 'paid', { customer: 'ann', at }, 'ledger');
+    deploy(paid);
+    await deliver();
+    return {
+      ...m,
+      deploy,
+      resend: () => deliver().then(() => m.pass(2)),
+      async operate(command: string): Promise<number> {
+        const { code } = await m.run(`${command} --yes`);
+        await m.pass(2);
+        return code;
+      },
+      /** The number of emails, the event's status, and the error if it is parked. */
+      async state() {
+        const row = Object((await m.stage.items('inbox')).find(({ id }) => id === 'ledger#e1'));
+        return [m.api.sent.length, row.status, ...(row.status === 'parked' ? [row.lastError.name] : [])];
+      },
+    };
+  }
+  type Applied = Awaited<ReturnType<typeof anAppliedEvent>>;
+
+  const REPLAY = 'events replay ledger e1 --reason test';
+  const PARKED = [1, 'parked', 'MessagesForgotten'];
+
+  /** Each starts on day 13, and lets the handler run again on day 15. */
+  const DELAYS: Record<string, (m: Applied, paid: Handler) => Promise<unknown>> = {
+    async 'is resent while its replay is parked'(m, paid) {
+      m.deploy(broken);
+      await m.operate(REPLAY);
+      await m.passDays(2);
+      m.deploy(paid);
+      await m.resend();
+    },
+    async 'is resent after inbox clear'(m) {
+      await m.operate('inbox clear ledger e1 --reason test');
+      await m.passDays(2);
+      await m.resend();
+    },
+    async 'has a replay that fails until then'(m, paid) {
+      m.clock.advance(hours(22));
+      m.deploy(down);
+      await m.operate(REPLAY);
+      m.clock.advance(hours(3));
+      m.deploy(paid);
+      await m.pass(60);
+    },
+  };
+
+  describe.each(Object.entries(DELAYS))('that %s', (_how, delay) => {
+    async function delayed(paid = receipt) {
+      const m = await anAppliedEvent(paid);
+      await m.consume();
+      await m.passDays(13);
+      await delay(m, paid);
+      return m;
+    }
+
+    it('is parked, until a redrive accepts a second email', async () => {
+      const m = await delayed();
+      expect(await m.state()).toEqual(PARKED);
+
+      expect([await m.operate('dlq redrive --all'), await m.state()]).toEqual([2, PARKED]);
+      expect([await m.operate('dlq redrive --id e1 --process-expired'), await m.state()]).toEqual([
+        0,
+        [2, 'processed'],
+      ]);
+    });
+
+    it('sends no email after a discard and another resend', async () => {
+      const m = await delayed();
+
+      await m.operate('dlq discard --id e1 --reason test');
+      await m.resend();
+
+      expect(await m.state()).toEqual(PARKED);
+    });
+
+    it('is applied if it has emitted nothing', async () => {
+      expect(await (await delayed(async () => {})).state()).toEqual([0, 'processed']);
+    });
+
+    it('is applied if its message was consumed so late that it is still remembered', async () => {
+      const m = await anAppliedEvent();
+      m.clock.advance(hours(72));
+      await m.consume();
+      await m.passDays(10);
+
+      await delay(m, receipt);
+
+      expect(await m.state()).toEqual([1, 'processed']);
+    });
+  });
+
+  it('keeps the decision of --process-expired through a failed attempt', async () => {
+    const m = await anAppliedEvent();
+    await m.consume();
+    await m.passDays(13);
+    await DELAYS['is resent after inbox clear']?.(m, receipt);
+    m.deploy(down);
+    await m.operate('dlq redrive --id e1 --process-expired');
+
+    m.deploy(receipt);
+    await m.pass(30);
+
+    expect(await m.state()).toEqual([2, 'processed']);
+  });
+});
