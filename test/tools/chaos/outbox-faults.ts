@@ -99,6 +99,8 @@ export function createOutboxFaults(events: readonly PlannedEvent[], chance: Chan
 
   return {
     troubles: ({ kind, functionKey, n }) => {
+      // A small run has too few dead letters to leave it to chance that the keeper receives one twice.
+      if (kind === 'delete-fails' && functionKey === 'keep' && n === 1) return true;
       const share = { 'read-fails': FAILED_READS, 'batch-repeats': REPEATED_BATCHES, 'delete-fails': FAILED_DELETES };
       const isMeant =
         kind === 'delete-fails' ? n <= DELETES_THAT_MAY_FAIL : kind === 'read-fails' || functionKey !== 'work';

@@ -1,15 +1,16 @@
 /**
  * Overrides template values that have no Oncehook setting, so that a run finishes in a minute on two cores. A killed
- * consumer's messages reappear within seconds instead of minutes, and few batches are consumed concurrently.
+ * consumer's messages and the keeper's undeleted dead letters reappear within seconds instead of minutes, and few batches
+ * are consumed concurrently.
  */
 import { basename } from 'node:path';
 import type { StackSource } from '../../../packages/local/stack/synth/stack-source.ts';
 import { type Resource, recordOf, type Template } from '../../../packages/local/stack/template/template.ts';
 
 export interface Scale {
-  /** The consume function's timeout. Its leases are one second longer. */
+  /** The timeout of the consumer and the keeper. The consumer's leases are one second longer. */
   readonly consumerSeconds: number;
-  /** The outbox queue's visibility timeout. It must be at least the consume function's timeout. */
+  /** The visibility timeout of the outbox queue and the DLQs. It must be at least `consumerSeconds`. */
   readonly outboxHiddenSeconds: number;
   /**
    * The events queue's visibility timeout.
@@ -40,18 +41,21 @@ function scaleDown(template: Template, scale: Scale): Template {
     resources.set(resource.logicalId, { ...resource, properties: { ...resource.properties, [property]: value } });
   };
   const queueOf = (output: string): string => String(recordOf(template.outputs.get(output))['Ref']);
+  const functionOf = (bundle: string): string | undefined =>
+    [...resources.values()].find((each) => runsBundle(each, bundle))?.logicalId;
 
-  const consumer = [...resources.values()].find(isConsumer)?.logicalId;
+  const consumer = functionOf('consume');
   const isItsMapping = ({ type, properties }: Resource): boolean =>
     type === 'AWS::Lambda::EventSourceMapping' && recordOf(properties['FunctionName'])['Ref'] === consumer;
-  set(consumer, 'Timeout', consumerSeconds);
+  for (const each of [consumer, functionOf('keep')]) set(each, 'Timeout', consumerSeconds);
   set([...resources.values()].find(isItsMapping)?.logicalId, 'ScalingConfig', {
     MaximumConcurrency: CONSUMER_CONCURRENCY,
   });
-  set(queueOf('OutboxQueueUrl'), 'VisibilityTimeout', outboxHiddenSeconds);
+  for (const output of ['OutboxQueueUrl', 'OutboxDlqUrl', 'EventsDlqUrl'])
+    set(queueOf(output), 'VisibilityTimeout', outboxHiddenSeconds);
   if (eventsHiddenSeconds !== undefined) set(queueOf('EventsQueueUrl'), 'VisibilityTimeout', eventsHiddenSeconds);
   return { ...template, resources };
 }
 
-const isConsumer = ({ type, metadata }: Resource): boolean =>
-  type === 'AWS::Lambda::Function' && basename(String(metadata['aws:asset:path'])) === 'consume';
+const runsBundle = ({ type, metadata }: Resource, bundle: string): boolean =>
+  type === 'AWS::Lambda::Function' && basename(String(metadata['aws:asset:path'])) === bundle;
