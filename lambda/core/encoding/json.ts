@@ -56,9 +56,6 @@ function restoreNumbers(value: unknown, large: readonly unknown[]): unknown {
   return root.value;
 }
 
-/** Returns a value that `JSON.stringify` writes as exactly `text`, which must be a JSON string or number. */
-export const rawJson = (text: string): unknown => JSON.rawJSON(text);
-
 /**
  * Like `JSON.stringify`, but writes a `bigint` as a number.
  *
@@ -72,7 +69,7 @@ export function stringifyJson(value: unknown, check?: (member: unknown, key: str
     if (convertsBigInt && isChanged(Reflect.get(this, key), member))
       throw new UserError('BigInt.prototype.toJSON changes a large integer. Remove it, or return this.toString()');
     check?.(member, key, this);
-    return typeof member === 'bigint' ? rawJson(String(member)) : member;
+    return typeof member === 'bigint' ? JSON.rawJSON(String(member)) : member;
   });
 }
 

@@ -5,7 +5,6 @@
 
 import { isObject } from '../unknown-value.ts';
 import { type AttributeValue, encodeValue, isNumberValue } from './attribute-value.ts';
-import { rawJson } from './json.ts';
 import { requireJson } from './json-payload.ts';
 
 /**
@@ -32,9 +31,9 @@ function keepNumberType(this: object, key: string, value: unknown): unknown {
   // `value` has already been through the program's `BigInt.prototype.toJSON`, which may round.
   const original: unknown = Reflect.get(this, key);
   const integer = typeof original === 'bigint' ? original : value;
-  if (typeof integer === 'bigint') return rawJson(String(integer));
+  if (typeof integer === 'bigint') return JSON.rawJSON(String(integer));
   const isLarge = typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value);
-  return isLarge ? rawJson(value.toExponential()) : value;
+  return isLarge ? JSON.rawJSON(value.toExponential()) : value;
 }
 
 function toPlain(given: unknown, key: string, ancestors: readonly object[] = []): unknown {

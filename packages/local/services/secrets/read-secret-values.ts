@@ -1,5 +1,4 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
-import { rawJson } from '../../../../lambda/core/encoding/json.ts';
 import { describeJsonError, requireTextFile } from '../../../../lambda/core/encoding/text-file.ts';
 import { isRecord } from '../../../../lambda/core/unknown-value.ts';
 import { oneLine, UserError } from '../../../../lambda/core/user-error.ts';
@@ -14,7 +13,7 @@ const EXPECTED = 'expected JSON such as {"mail": "…"}';
 
 /** An unquoted secret keeps its text, which a JavaScript number would round. */
 const keepNumbers = (key: string, value: unknown, context?: { readonly source: string }): unknown =>
-  typeof value === 'number' && key !== '' && context !== undefined ? rawJson(context.source) : value;
+  typeof value === 'number' && key !== '' && context !== undefined ? JSON.rawJSON(context.source) : value;
 
 /**
  * Reads the `--secrets` file. A value that is not a string becomes JSON text, as in Secrets Manager.
