@@ -1,6 +1,6 @@
 /**
- * Overrides template values that have no Oncehook setting, so that a run finishes in a minute on two cores. A killed
- * consumer's messages and the keeper's undeleted dead letters reappear within seconds instead of minutes, and few batches
+ * Overrides template values that have no Oncehook setting, so that a run finishes in minutes on two cores. A killed
+ * consumer's messages and the keeper's undeleted dead letters reappear within seconds, and few batches
  * are consumed concurrently.
  */
 import { basename } from 'node:path';
