@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { identify } from '../../../lambda/identity/identify.ts';
 import { shopify } from '../../../lambda/oncehook.ts';
+import { T0 } from '../../support/manual-clock.ts';
 import { type Delivery, identified, sourceOf } from '../../support/providers/delivery.ts';
 import { TEXT } from '../../support/providers/senders.ts';
 import { testPreset } from './contract/preset.ts';
@@ -46,6 +48,16 @@ it.each([[[]], [[{ id: 1 }]], [1], [true], [null]])(
     });
   },
 );
+
+it('shopify() opens such a body if it was queued earlier, and accepts XML', () => {
+  const { headers = {} } = order({});
+  const body = Buffer.from('[]');
+
+  const queued = identify(sourceOf(shopify()), { headers, body, receivedAt: T0 }, body, { receipt: 'earlier' });
+  const xml = identified(sourceOf(shopify({ format: 'xml' })), { headers, body: '<order/>' });
+
+  expect([queued.kind, xml.kind]).toEqual(['identified', 'identified']);
+});
 
 it('shopify() throws for an invalid family option', () => {
   expect(() => Reflect.apply(shopify, undefined, [{ family: 'classic' }])).toThrow(
