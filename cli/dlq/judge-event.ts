@@ -5,7 +5,7 @@ import { isDiscarded } from '../../lambda/core/inbox/claim-verdict.ts';
 import { isBeforeCutover, isParkedForCutover } from '../../lambda/core/inbox/cutover.ts';
 import { type DedupWindow, mayBeForgotten, type ReadWindows } from '../../lambda/core/inbox/dedup-window.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import { type InboxRow, isExpired, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { type InboxRow, isExpired, isFinished, MESSAGES_FORGOTTEN } from '../../lambda/core/inbox/inbox-row.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
@@ -13,17 +13,17 @@ import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { Risk } from '../../lambda/core/risks.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { hasRunAsSecond, hasTypeOf } from '../../lambda/identity/shared-id.ts';
+import { hasForgottenMessages } from '../../lambda/process/check-replay.ts';
 import { isFromExpiredBatch } from '../../lambda/work/split-batch.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isAccessDenied } from '../aws/explain-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { unavailable } from '../base/expected-error.ts';
-import { hasForgottenMessages } from '../records/forgotten-messages.ts';
 import { type RedriveOverrides, type RedriveVerdict, redriveVerdict } from './redrive-verdict.ts';
 import type { DlqChoice } from './select-messages.ts';
 
 export interface JudgeDeps {
-  readonly inbox: Pick<OperatorInbox, 'read' | 'readMany'>;
+  readonly inbox: Pick<OperatorInbox, 'read'>;
   readonly clock: Pick<Clock, 'now'>;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
   readonly window: DedupWindow | undefined;
@@ -42,6 +42,8 @@ export interface RunChecks {
 interface ParkedEvent {
   readonly envelope: Envelope;
   readonly rowKey: string;
+  /** Absent if the event has no row, or the inbox is unavailable. */
+  readonly row: InboxRow | undefined;
   /** The result of `findParkedRisks`. */
   readonly risks: readonly Risk[];
   /** Whether it was parked as an `OrderTie`, now or earlier. */
@@ -53,7 +55,7 @@ type Skipped = 'before-cutover' | 'discarded' | 'expired-batch' | 'first-parked'
 
 export async function judgeEvent(
   deps: JudgeDeps,
-  { envelope, rowKey, risks: parked, hasTied, parkedAt }: ParkedEvent,
+  { envelope, rowKey, row, risks: parked, hasTied, parkedAt }: ParkedEvent,
   options: RedriveOverrides & Pick<DlqChoice, 'id' | 'keys'>,
   { readWindows, isFirstUnsettled, mayDropRetries }: RunChecks,
 ): Promise<RedriveVerdict | { readonly kind: Skipped }> {
@@ -77,13 +79,13 @@ export async function judgeEvent(
   const isOld =
     (parked.includes('age') && !needsCorrectedTime) ||
     (await mayBeUnknownToInbox(deps, envelope, rowKey, readWindows)) ||
-    (await wouldRepeatMessages(deps, envelope, rowKey, readWindows)) ||
     (options.processExpired === true && (await isRepairOfForgottenEvent(deps, envelope)));
   // The row of the first event with a shared ID may have expired too, and the worker would then see no doubt.
   const doubt: readonly Risk[] = isOld && envelope.sharedId !== undefined && !isRetry ? ['ambiguous-id'] : [];
   // Only one event of a tie is the newest, so each needs its own decision. Without one, the worker follows the rule.
   const tie: readonly Risk[] = hasTied && isNamed && options.processAmbiguous === true ? ['tie'] : [];
-  const risks: readonly Risk[] = [...doubt, ...others, ...tie, ...(isOld ? (['age'] as const) : [])];
+  const repeat: readonly Risk[] = (await wouldRepeatMessages(deps, envelope, row, readWindows)) ? ['messages'] : [];
+  const risks: readonly Risk[] = [...doubt, ...others, ...tie, ...repeat, ...(isOld ? (['age'] as const) : [])];
 
   const verdict = redriveVerdict(risks, options);
   if (verdict.kind !== 'send') return verdict;
@@ -158,15 +160,16 @@ const mayBeUnknownToInbox = async (
 
 /** Whether this is a parked replay, and the consumer has forgotten the messages that the event emitted before. */
 async function wouldRepeatMessages(
-  deps: JudgeDeps,
-  envelope: Envelope,
-  key: string,
+  { inbox, clock, window }: JudgeDeps,
+  { wait }: Envelope,
+  row: InboxRow | undefined,
   readWindows: ReadWindows,
 ): Promise<boolean> {
-  const { inbox, clock, window } = deps;
-  if (window === undefined || !(await mayBeForgotten(envelope, clock.now(), window, readWindows))) return false;
-  const event = await inbox.read(key);
-  return event?.row.wasCleared === true && !isFinished(event.row) && hasForgottenMessages(deps, event);
+  if (wait?.parked?.lastError?.name === MESSAGES_FORGOTTEN) return true;
+  if (window === undefined || row?.wasCleared !== true || row.mayRepeatMessages === true || isFinished(row))
+    return false;
+  const readRow = async (key: string) => (await inbox.read(key))?.row;
+  return hasForgottenMessages(row, { now: clock.now(), window, readWindows, readRow });
 }
 
 /** Whether the worker would park a repair as `expired`. Without the override, that decision is left to the worker. */

@@ -1,26 +1,18 @@
-/**
- * An event's row can outlast the consumer's rows for its messages: it never expires if the event has no time, and each replay
- * renews it. Applying the event again then emits messages that nothing recognizes as duplicates.
- */
+/** Refuses to clear an event whose messages would be sent twice; see `lambda/process/check-replay.ts`. */
 import { Option } from 'commander';
-import { mayBeForgotten, shareRead } from '../../lambda/core/inbox/dedup-window.ts';
-import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
-import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { shareRead } from '../../lambda/core/inbox/dedup-window.ts';
+import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { once } from '../../lambda/core/once.ts';
 import { days } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { isRemembered } from '../../lambda/process/check-replay.ts';
+import { hasForgottenMessages } from '../../lambda/process/check-replay.ts';
 import { unavailable } from '../base/expected-error.ts';
 import { deployedWindow } from '../toolkit/deployed-window.ts';
-import { readRows } from './emissions.ts';
 import type { EventServices } from './event-services.ts';
-import { messageIdsOf } from './messages.ts';
 
 type Services = Pick<EventServices, 'deployment' | 'inbox' | 'clock'>;
 
-export interface RepeatOptions {
-  readonly repeatMessages?: true | undefined;
-}
+export type RepeatOptions = Pick<HistoryEntry, 'repeatMessages'>;
 
 export const repeatMessagesOption = (): Option =>
   new Option(
@@ -33,33 +25,18 @@ export const FORGOTTEN =
 
 /** Returns a test for whether applying an event again could repeat a message that the operator has not accepted. */
 export function createRepeatsMessages(
-  services: Services,
+  { deployment, inbox, clock }: Services,
   { repeatMessages }: RepeatOptions,
 ): (event: InboxRecord) => Promise<boolean> {
-  const { deployment, inbox, clock } = services;
   const readWindow = once(() => deployment.inspection().then(deployedWindow).catch(unavailable));
   const readWindows = shareRead(inbox.readWindows);
-  return async (event) => {
-    if (repeatMessages === true || idsOf(event).length === 0) return false;
+  const readRow = async (key: string) => (await inbox.read(key))?.row;
+  return async ({ row }) => {
+    if (repeatMessages === true || row.topics === undefined) return false;
     // An unknown window may be the shortest one.
-    if (!(await mayBeForgotten(event.row, clock.now(), (await readWindow()) ?? days(1), readWindows))) return false;
-    return hasForgottenMessages(services, event);
+    const window = (await readWindow()) ?? days(1);
+    return hasForgottenMessages(row, { now: clock.now(), window, readWindows, readRow });
   };
-}
-
-const idsOf = (event: InboxRecord): readonly string[] => messageIdsOf({ record: undefined, inbox: event });
-
-/** For an event that is older than the dedup window: whether the consumer lacks the row of one of its messages. */
-export async function hasForgottenMessages(
-  {
-    inbox,
-    clock,
-  }: { readonly inbox: Pick<Services['inbox'], 'readMany'>; readonly clock: Pick<Services['clock'], 'now'> },
-  event: InboxRecord,
-): Promise<boolean> {
-  const keys = idsOf(event).map(consumerKey);
-  const rows = await readRows(inbox, keys);
-  return keys.some((key) => !isRemembered(rows.get(key)?.row, clock.now()));
 }
 
 /** @throws UserError if applying the event again could repeat a message. */

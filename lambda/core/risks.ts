@@ -13,6 +13,8 @@ import type { Unconfirmed } from './inbox/row-notes.ts';
 export type Risk =
   /** It is so old that the inbox may have forgotten it, or that other code may have applied it. */
   | 'age'
+  /** It is a replay, and the consumer has forgotten the messages that it would emit again. */
+  | 'messages'
   /** It may be a retry of an event that is stored under another ID. */
   | 'ambiguous-id'
   /** It has the same second as the last event of its resource, and may be the older one. */

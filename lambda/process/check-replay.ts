@@ -1,51 +1,53 @@
 /**
- * Keeps a late replay from sending its event's messages twice.
+ * Keeps a replay from sending its event's messages twice.
  *
- * A replay emits the same message IDs again, and the consumer skips them only while it has their rows. The CLI checks that when
- * an operator clears or redrives the event. But the run can come days later, after failures, a park or a wait for a resend.
+ * A replay emits the same message IDs again, and the consumer skips them only while it has their rows. An event's row can outlast
+ * those: it never expires if the event has no time or is unfinished, and each replay renews it. The CLI asks before it clears or
+ * redrives an event. The attempt asks again, because it can come days later, after failures, a park or a wait for a resend.
  */
 
-import { AGE_MARGIN, mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import { AGE_MARGIN, type DedupWindow, mayBeForgotten, type ReadWindows } from '../core/inbox/dedup-window.ts';
 import { consumerKey, outboxId } from '../core/inbox/inbox-key.ts';
-import { type InboxRow, isExpired } from '../core/inbox/inbox-row.ts';
-import { isAccepted } from '../core/risks.ts';
-import { type EpochMs, epochMs, plus } from '../core/time.ts';
+import { type InboxRow, isExpired, MESSAGES_FORGOTTEN } from '../core/inbox/inbox-row.ts';
+import { type EpochMs, plus } from '../core/time.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import type { Stop } from './verdict.ts';
 
 const FORGOTTEN = {
-  name: 'MessagesForgotten',
+  name: MESSAGES_FORGOTTEN,
   message:
     "the dedup window ended before this replay ran, so a consumer would apply the event's messages again. If that is harmless, redrive it with --process-expired. Otherwise make its writes by hand, and discard it",
 };
 
-/** Whether the consumer would recognize a message that is emitted now, given the message's row. */
-export const isRemembered = (row: InboxRow | undefined, now: EpochMs): boolean =>
-  row !== undefined && !isExpired(row, plus(now, AGE_MARGIN));
+interface Lookup {
+  readonly now: EpochMs;
+  readonly window: DedupWindow;
+  readonly readWindows: ReadWindows;
+  readonly readRow: (key: string) => Promise<InboxRow | undefined>;
+}
 
-/** Parks a replay if the dedup window has ended since the operator's decision, and the consumer has forgotten a message. */
-export async function checkReplay({
-  deps,
-  claim,
-  context,
-  invocation,
-  readWindows,
-}: Attempt): Promise<Stop | undefined> {
-  const { clears, topics = [] } = claim.notes;
-  const clearedAt = clears?.at(-1)?.at;
-  if (clearedAt === undefined || topics.length === 0) return undefined;
-  const now = deps.clock.now();
-  const redrivenAt = isAccepted('age', context.accepted) ? claim.redrivenAt : undefined;
-  const decidedAt = epochMs(Math.max(clearedAt, redrivenAt ?? 0));
-  const isOldAt = (at: EpochMs): Promise<boolean> =>
-    mayBeForgotten(claim, at, deps.window, () => retryWrite(deps, invocation, readWindows));
-  if (!(await isOldAt(now)) || (await isOldAt(decidedAt))) return undefined;
+/** Whether the event is older than the dedup window, and the consumer lacks the row of a message that it has emitted. */
+export async function hasForgottenMessages(
+  { key, receivedAt, topics = [] }: Pick<InboxRow, 'key' | 'receivedAt' | 'topics'>,
+  { now, window, readWindows, readRow }: Lookup,
+): Promise<boolean> {
+  if (topics.length === 0 || !(await mayBeForgotten({ receivedAt }, now, window, readWindows))) return false;
+  const rows = await Promise.all(topics.map((_topic, index) => readRow(consumerKey(outboxId(key, index + 1)))));
+  return rows.some((row) => row === undefined || isExpired(row, plus(now, AGE_MARGIN)));
+}
 
-  for (const index of topics.keys()) {
-    const key = consumerKey(outboxId(claim.event.key, index + 1));
-    const row = await retryWrite(deps, invocation, () => deps.inbox.read(key));
-    if (!isRemembered(row, now)) return { kind: 'park', reason: 'expired', error: FORGOTTEN };
-  }
-  return undefined;
+/** Parks a replay that would repeat a message, unless an operator has accepted that. */
+export async function checkReplay({ deps, claim, invocation, readWindows }: Attempt): Promise<Stop | undefined> {
+  const { event, receivedAt, notes } = claim;
+  if (notes.wasCleared !== true || notes.mayRepeatMessages === true) return undefined;
+  const lookup: Lookup = {
+    now: deps.clock.now(),
+    window: deps.window,
+    readWindows: () => retryWrite(deps, invocation, readWindows),
+    readRow: (key) => retryWrite(deps, invocation, () => deps.inbox.read(key)),
+  };
+  return (await hasForgottenMessages({ key: event.key, receivedAt, topics: notes.topics }, lookup))
+    ? { kind: 'park', reason: 'expired', error: FORGOTTEN }
+    : undefined;
 }

@@ -40,19 +40,22 @@ describe.each([
   type Applied = Awaited<ReturnType<typeof anAppliedEvent>>;
 
   const REPLAY = 'events replay ledger e1 --reason test';
+  const CLEAR = 'inbox clear ledger e1 --reason first';
   const PARKED = [1, 'parked', 'MessagesForgotten'];
+
+  async function resendParkedReplay(m: Applied, paid: Handler): Promise<void> {
+    m.deploy(broken);
+    await m.operate(REPLAY);
+    await m.passDays(2);
+    m.deploy(paid);
+    await m.resend();
+  }
 
   /** Each starts on day 13, and lets the handler run again on day 15. */
   const DELAYS: Record<string, (m: Applied, paid: Handler) => Promise<unknown>> = {
-    async 'is resent while its replay is parked'(m, paid) {
-      m.deploy(broken);
-      await m.operate(REPLAY);
-      await m.passDays(2);
-      m.deploy(paid);
-      await m.resend();
-    },
+    'is resent while its replay is parked': resendParkedReplay,
     async 'is resent after inbox clear'(m) {
-      await m.operate('inbox clear ledger e1 --reason test');
+      await m.operate(CLEAR);
       await m.passDays(2);
       await m.resend();
     },
@@ -111,16 +114,84 @@ describe.each([
     });
   });
 
-  it('keeps the decision of --process-expired through a failed attempt', async () => {
+  async function clearedOnDay13() {
     const m = await anAppliedEvent();
     await m.consume();
     await m.passDays(13);
-    await DELAYS['is resent after inbox clear']?.(m, receipt);
+    await m.operate(CLEAR);
+    return m;
+  }
+
+  it('is parked if it was already old when it was replayed, but its message was not', async () => {
+    const m = await anAppliedEvent(broken);
+    await m.passDays(15);
+    m.deploy(receipt);
+    await m.operate('dlq redrive --id e1');
+    await m.passDays(13);
+
+    await resendParkedReplay(m, receipt);
+
+    expect(await m.state()).toEqual(PARKED);
+  });
+
+  it('needs --process-expired beside --process-unconfirmed', async () => {
+    const m = await clearedOnDay13();
+    const results = [Object.assign(new Error('503'), { status: 503 })];
+    m.deploy((event, work) => work.step('call', async () => results.pop() ?? 'ok').then(() => receipt(event, work)));
+    await m.resend();
+    await m.passDays(2);
+    const redrive = async (flag: string) => [
+      await m.operate(`dlq redrive --id e1 --process-unconfirmed${flag}`),
+      ...(await m.state()),
+    ];
+
+    expect(await redrive('')).toEqual([2, 1, 'parked', 'FailedCall']);
+    expect(await redrive(' --process-expired')).toEqual([0, 2, 'processed']);
+  });
+
+  it('is applied by a replay with --repeat-messages, although its row was cleared without that flag', async () => {
+    const m = await clearedOnDay13();
+    await m.passDays(2);
+
+    await m.operate(`${REPLAY} --repeat-messages`);
+
+    expect(await m.state()).toEqual([2, 'processed']);
+  });
+
+  it('loses the decision of --repeat-messages with the next clear', async () => {
+    const m = await anAppliedEvent();
+    await m.consume();
+    await m.passDays(13);
+    m.deploy(broken);
+    await m.operate(`${REPLAY} --repeat-messages`);
+    m.deploy(receipt);
+
+    await m.operate(CLEAR);
+    await m.passDays(2);
+    await m.resend();
+
+    expect(await m.state()).toEqual(PARKED);
+  });
+
+  it.each<[string, (m: Applied) => Promise<unknown>]>([
+    ['its retry', (m) => m.pass(30)],
+    [
+      'events retry',
+      (m) =>
+        m
+          .run('events retry ledger e1 --yes')
+          .then(() => m.workAll())
+          .then(m.consume),
+    ],
+  ])('keeps the decision of --process-expired for %s', async (_name, retry) => {
+    const m = await clearedOnDay13();
+    await m.passDays(2);
+    await m.resend();
     m.deploy(down);
     await m.operate('dlq redrive --id e1 --process-expired');
 
     m.deploy(receipt);
-    await m.pass(30);
+    await retry(m);
 
     expect(await m.state()).toEqual([2, 'processed']);
   });

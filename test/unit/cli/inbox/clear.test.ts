@@ -77,9 +77,9 @@ describe('inbox clear', () => {
     expect(keys[0]).toBe(keys[1]);
   });
 
-  it('lets a delivery be applied even long after the dedup window', async () => {
+  it('lets a delivery be applied even long after the dedup window, if its message may be repeated', async () => {
     await scene.protocol.process(anEvent(), credit());
-    await scene.operate().run(...clear('--yes'));
+    await scene.operate().run(...clear('--yes', '--repeat-messages'));
     scene.clock.advance(days(400));
 
     expect(await scene.protocol.process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
