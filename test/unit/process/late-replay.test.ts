@@ -1,6 +1,7 @@
 /** A replay that starts within the dedup window, and runs after the consumer has forgotten the event's messages. */
 import { describe, expect, it } from 'vitest';
 import { hours, toIso } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aMailer, mail } from '../../support/history/a-mailer.ts';
@@ -171,6 +172,57 @@ describe.each([
     await m.resend();
 
     expect(await m.state()).toEqual(PARKED);
+  });
+
+  async function parkedWithFlag() {
+    const m = await anAppliedEvent();
+    await m.consume();
+    await m.passDays(13);
+    m.deploy(broken);
+    await m.operate(`${REPLAY} --repeat-messages`);
+    m.deploy(receipt);
+    await m.passDays(2);
+    return m;
+  }
+
+  it('keeps the decision of --repeat-messages for a plain redrive, but not once it is applied', async () => {
+    const m = await parkedWithFlag();
+
+    await m.operate('dlq redrive --id e1');
+
+    expect(await m.state()).toEqual([2, 'processed']);
+    // A clear by 0.24.0 would leave the attribute in place.
+    expect(await m.stage.items('inbox')).not.toContainEqual(expect.objectContaining({ mayRepeatMessages: true }));
+  });
+
+  it('loses the decision of --repeat-messages with a discard', async () => {
+    const m = await parkedWithFlag();
+
+    await m.operate('dlq discard --id e1 --reason test');
+    await m.resend();
+
+    expect(await m.state()).toEqual(PARKED);
+  });
+
+  it('is freed by --process-expired if the operator cannot read the dedup window', async () => {
+    const m = await clearedOnDay13();
+    await m.passDays(2);
+    await m.resend();
+    m.deployment.inspection = () => Promise.reject(new UserError('access denied'));
+
+    await m.operate('dlq redrive --id e1 --process-expired');
+
+    expect(await m.state()).toEqual([2, 'processed']);
+  });
+
+  it('is not shown with a message that was never consumed', async () => {
+    const m = await clearedOnDay13();
+    await m.passDays(2);
+    await m.resend();
+
+    const { printed } = await m.run('events show ledger e1');
+
+    expect(printed.join('\n')).toContain('may have applied it');
   });
 
   it.each<[string, (m: Applied) => Promise<unknown>]>([
