@@ -200,8 +200,10 @@ describe.each([
 
     await m.operate('dlq discard --id e1 --reason test');
     await m.resend();
+    expect([m.api.sent.length, await m.json('dlq list')]).toMatchObject([1, [{ reason: 'expired' }]]);
 
-    expect(await m.state()).toEqual(PARKED);
+    await m.operate('dlq redrive --id e1 --process-expired');
+    expect(await m.state()).toEqual([2, 'processed']);
   });
 
   it('is freed by --process-expired if the operator cannot read the dedup window', async () => {
