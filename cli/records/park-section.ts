@@ -8,7 +8,15 @@ export const ERROR_SECTIONS: Readonly<Record<string, readonly string[]>> = {
   'rate-limited': ['TopicPaused'],
   permanent: ['OrderTie', 'MixedUnits', 'LateTwin', 'TwinMismatch', 'MissingId', 'RetryWroteNothing'],
   'no-handler': ['RemovedKey', 'MisspelledKey', 'MissingType'],
-  expired: ['EarlierWindow', 'BeforeCutover', 'ExpiredBatch', 'TwinForgotten', 'MessagesForgotten', 'EventRowExpired'],
+  expired: [
+    'EarlierWindow',
+    'BeforeCutover',
+    'ExpiredBatch',
+    'TwinForgotten',
+    'MessagesForgotten',
+    'ReplayDiscarded',
+    'EventRowExpired',
+  ],
   unconfirmed: ['FailedCall'],
   'unknown-source': ['TenantMismatch'],
 } satisfies Partial<Record<ParkReason, readonly string[]>>;

@@ -529,6 +529,18 @@ describe('old and doubtful events', () => {
       return 200;
     });
 
+  walk('ReplayDiscarded', 'the first credit stands', async (shop, read) => {
+    await sendTo({})(shop);
+    await shop.deploy({ on: { paid: throwing(new Permanent('unknown plan')) } });
+    await shop.oncehook('events', 'replay', 'ledger', 'evt_2', '--reason', 'a mistake');
+    await shop.oncehook('dlq', 'discard', '--id', 'evt_2', '--reason', 'a mistake');
+    await shop.deploy();
+    await shop.resend('evt_2');
+    await (await read())('discard');
+    await payAgain(shop);
+    return 200;
+  });
+
   walk('BeforeCutover', 'the old endpoint missed it', async (shop, read) => {
     await shop.deploy({ parkBefore: toIso(shop.clock.now()) });
     await shop.send('evt_2', daysAgo(shop, 1));

@@ -96,7 +96,7 @@ describe.each([
       await m.operate('dlq discard --id e1 --reason test');
       await m.resend();
 
-      expect(await m.state()).toEqual(PARKED);
+      expect([m.api.sent.length, await m.json('dlq list')]).toMatchObject([1, [{ reason: 'expired' }]]);
     });
 
     it('is applied if it has emitted nothing', async () => {
