@@ -529,17 +529,21 @@ describe('old and doubtful events', () => {
       return 200;
     });
 
-  walk('ReplayDiscarded', 'the first credit stands', async (shop, read) => {
-    await sendTo({})(shop);
-    await shop.deploy({ on: { paid: throwing(new Permanent('unknown plan')) } });
-    await shop.oncehook('events', 'replay', 'ledger', 'evt_2', '--reason', 'a mistake');
-    await shop.oncehook('dlq', 'discard', '--id', 'evt_2', '--reason', 'a mistake');
-    await shop.deploy();
-    await shop.resend('evt_2');
-    await (await read())('discard');
-    await payAgain(shop);
-    return 200;
-  });
+  for (const [way, paid, command] of [
+    ['the first credit stands', credit, 'discard'],
+    ['the first run skipped the payment', async () => {}, '--process-expired'],
+  ] as const)
+    walk('ReplayDiscarded', way, async (shop, read) => {
+      await sendTo({ on: { paid } })(shop);
+      await shop.deploy({ on: { paid: throwing(new Permanent('unknown plan')) } });
+      await shop.oncehook('events', 'replay', 'ledger', 'evt_2', '--reason', 'a mistake');
+      await shop.oncehook('dlq', 'discard', '--id', 'evt_2', '--reason', 'a mistake');
+      await shop.deploy();
+      await shop.resend('evt_2');
+      await (await read())(command);
+      await payAgain(shop);
+      return 200;
+    });
 
   walk('BeforeCutover', 'the old endpoint missed it', async (shop, read) => {
     await shop.deploy({ parkBefore: toIso(shop.clock.now()) });
