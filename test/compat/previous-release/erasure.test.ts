@@ -1,4 +1,4 @@
-/** Erases what the previous release has stored or erased. */
+/** Erases what 0.24.0 has stored or erased. */
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { oneSource } from '../../support/releases/one-source.ts';
@@ -19,13 +19,13 @@ async function aShop() {
     const inHistory = (await shop.items()).flatMap(({ payload }) => (payload?.B ? [gunzipSync(payload.B)] : []));
     return [...shop.stored.values(), ...inHistory].filter((bytes) => Buffer.from(bytes).includes(ANN)).length;
   }
-  await shop.send(shop.previous, { body: [ann, other('b')] });
+  await shop.send(shop.earlier('0.24.0'), { body: [ann, other('b')] });
   return { ...shop, bodies };
 }
 
 it.each(['--tag cus_ann', `--payload-value ${ANN}`])('`%s` erases its batches', async (selection) => {
-  const { current, previous, send, bodies } = await aShop();
-  await send(previous, { body: [other('c'), ann] });
+  const { current, earlier, send, bodies } = await aShop();
+  await send(earlier('0.24.0'), { body: [other('c'), ann] });
 
   expect([await bodies(), await current.run(erase(selection)), await bodies()]).toEqual([4, 0, 0]);
 });
@@ -33,9 +33,9 @@ it.each(['--tag cus_ann', `--payload-value ${ANN}`])('`%s` erases its batches', 
 it.each(['shop a', `--payload-value ${ANN}`])(
   'a tag only reports the bodies that its erasure has left, and `%s` erases them',
   async (selection) => {
-    const { current, previous, send, bodies } = await aShop();
-    await previous.run(erase('--tag cus_ann'));
-    await send(previous, { body: [other('c'), ann] });
+    const { current, earlier, send, bodies } = await aShop();
+    await earlier('0.24.0').run(erase('--tag cus_ann'));
+    await send(earlier('0.24.0'), { body: [other('c'), ann] });
 
     expect([await current.run(erase('--tag cus_ann')), await bodies()]).toEqual([2, 3]);
     expect([await current.run(erase(selection)), await bodies()]).toEqual([0, 0]);
@@ -43,9 +43,9 @@ it.each(['shop a', `--payload-value ${ANN}`])(
 );
 
 it("its functions keep the hashes of a tombstone's tags, and apply the erased event only once", async () => {
-  const { current, previous, send, bodies, result } = await aShop();
+  const { current, earlier, send, bodies, result } = await aShop();
   await current.run(erase('--tag cus_ann'));
-  await send(previous, { body: [other('c'), ann] });
+  await send(earlier('0.24.0'), { body: [other('c'), ann] });
 
   expect([await current.run(erase('--tag cus_ann')), await bodies()]).toEqual([0, 0]);
   expect(await result()).toEqual({ applied: 3, parked: [] });

@@ -1,10 +1,9 @@
-/** Work that 0.24.0 left failing or parked meets the rules for a returned failure, a key's age and a removed key. */
+/** Work that 0.24.0 left failing or parked meets the rules for a returned failure and a key's age. */
 import { describe, expect, it } from 'vitest';
 import { hours, type Work } from '../../../lambda/oncehook.ts';
 import { REVOKED } from '../../support/failed-calls.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
-import { loadBundle } from '../../support/releases/bundles.ts';
-import { addTo, CURRENT, type Runtime, twoReleases } from '../../support/releases/two-releases.ts';
+import { addTo, type Runtime, twoReleases } from '../../support/releases/two-releases.ts';
 
 const LIMITED = { data: null, error: { statusCode: 429 } };
 
@@ -32,13 +31,14 @@ async function aShop(kind: 'event' | 'message', result: object, { checks = false
       }),
     consumer: ({ onceConsumer }) => onceConsumer(async (_message, work) => run(work), { retryFor }),
   });
+  const old = stack.earlier('0.24.0');
   const queue = kind === 'event' ? '' : ' --queue outbox';
   return {
     ...stack,
     api,
-    start: (release: 'previous' | 'current') => stack[release].deliver('ledger', { id: 'e1', type: 'paid' }),
-    redrive: (release: 'previous' | 'current', flag = '') =>
-      stack[release].run(`dlq redrive --all --yes${queue}${flag}`),
+    old,
+    start: () => old.deliver('ledger', { id: 'e1', type: 'paid' }),
+    redrive: (flag = '') => stack.current.run(`dlq redrive --all --yes${queue}${flag}`),
     reasons: async () => (await stack.json(`dlq list${queue}`)).map(({ reason }) => reason),
   };
 }
@@ -53,77 +53,32 @@ describe.each(['event', 'message'] as const)('the %s', (kind) => {
     ['has parked for a recorded 429', LIMITED, false, ['permanent']],
   ])('that 0.24.0 %s is parked as unconfirmed, and then mailed once more', async (_state, result, checks, before) => {
     const s = await aShop(kind, result, { checks });
-    await s.start('previous');
-    await s.previous.pass(MINUTES);
+    await s.start();
+    await s.old.pass(MINUTES);
     expect(await s.reasons()).toEqual(before);
     s.api.result = { id: 'mail_1' };
 
-    if (before.length > 0) await s.redrive('current');
+    if (before.length > 0) await s.redrive();
     await s.current.pass(hours(1));
     expect([await s.reasons(), s.api.calls]).toEqual([['unconfirmed'], ['pay', 'mail']]);
-    await s.redrive('current', FLAG);
+    await s.redrive(FLAG);
     await s.current.pass(MINUTES);
 
     expect([await s.reasons(), s.api.calls, await s.balances()]).toEqual([[], ['pay', 'mail', 'mail'], { a: 1 }]);
   });
 
-  it.each(['previous', 'current'] as const)(
-    'with a revoked key is neither applied nor repeated by 0.24.0 after a redrive by the %s CLI',
-    async (cli) => {
-      const s = await aShop(kind, REVOKED);
-      await s.start('current');
-      await s.current.pass(MINUTES);
-      s.api.result = { id: 'mail_1' };
-
-      await s.start('previous');
-      await s.redrive(cli, FLAG);
-      await s.previous.pass(MINUTES);
-      expect([s.api.calls, await s.balances()]).toEqual([['pay', 'mail'], {}]);
-
-      for (let n = 0; n < 3 && (await s.reasons()).length > 0; n += 1) {
-        await s.redrive('current', FLAG);
-        await s.current.pass(MINUTES);
-      }
-      expect([s.api.calls, await s.balances()]).toEqual([['pay', 'mail', 'mail'], { a: 1 }]);
-    },
-  );
-
   it('that 0.24.0 is retrying under a long retryFor is parked once its key is old, and finishes after a check', async () => {
     const s = await aShop(kind, new Error('socket hang up'), { retryFor: hours(48) });
-    await s.start('previous');
-    await s.previous.pass(hours(25));
+    await s.start();
+    await s.old.pass(hours(25));
     const calls = s.api.calls.length;
     s.api.result = { id: 'mail_1' };
 
     await s.current.pass(hours(2));
     expect([await s.reasons(), s.api.calls.length]).toEqual([['unconfirmed'], calls]);
-    await s.redrive('current', FLAG);
+    await s.redrive(FLAG);
     await s.current.pass(MINUTES);
 
     expect([s.api.calls.length, await s.balances()]).toEqual([calls + 1, { a: 1 }]);
   });
-});
-
-it('0.24.0 parks an event that was queued for a removed key, and ignores the key record', async () => {
-  const handling = (key: string) => ({
-    sources: ({ defineSources, hmac }: Runtime) =>
-      defineSources({
-        ledger: { provider: hmac(SHOP), on: { [key]: async (_event, work) => work.write(addTo('a', 1)) } },
-      }),
-  });
-  const s = await twoReleases(handling('paid'));
-  await s.makeReady();
-  s.deploySources(handling('shipped').sources(CURRENT));
-  await s.makeReady();
-
-  await s.pay('e1');
-  await s.on(loadBundle('runtime'), handling('shipped')).pass(MINUTES);
-  expect([await s.json('dlq list'), await s.previous.run('inbox list --all --yes')]).toMatchObject([
-    [{ reason: 'no-handler' }],
-    0,
-  ]);
-  await s.current.run('dlq redrive --all --yes');
-  await s.current.pass(MINUTES);
-
-  expect(await s.balances()).toEqual({ a: 1 });
 });

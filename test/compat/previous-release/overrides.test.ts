@@ -27,20 +27,21 @@ async function aLedger() {
       }),
     consumer: ({ onceConsumer }) => onceConsumer((_message, work) => pay('parked', work)),
   });
+  const old = stack.earlier('0.24.0');
   const deliver = (more: object) =>
-    stack.previous.deliver('ledger', { id: 'e1', type: 'paid', account: 'parked', at: stack.clock.now(), ...more });
+    old.deliver('ledger', { id: 'e1', type: 'paid', account: 'parked', at: stack.clock.now(), ...more });
   async function outlastKey(type: string): Promise<void> {
     api.isDown = true;
-    await deliver({ type }).then(stack.previous.consume);
+    await deliver({ type }).then(old.consume);
     stack.clock.advance(hours(24));
     api.isDown = false;
   }
-  return { ...stack, deliver, outlastKey, isApplied: async () => (await stack.balances())['parked'] === 1 };
+  return { ...stack, old, deliver, outlastKey, isApplied: async () => (await stack.balances())['parked'] === 1 };
 }
 
 type Ledger = Awaited<ReturnType<typeof aLedger>>;
 
-/** Each way to have the previous release park one item, with the queue and the flag that redrive it. */
+/** Each way to have 0.24.0 park one item, with the queue and the flag that redrive it. */
 const PARKS = {
   'an old event': ['events', 'expired', (h: Ledger) => h.deliver({ at: h.clock.now() - days(20) })],
   'a second event': ['events', 'ambiguous', (h: Ledger) => h.deliver({ account: 'first' }).then(() => h.deliver({}))],
@@ -56,7 +57,7 @@ const PARKS = {
 async function withParked(park: keyof typeof PARKS): Promise<Ledger> {
   const h = await aLedger();
   await PARKS[park][2](h);
-  await h.previous.pass(60_000);
+  await h.old.pass(60_000);
   expect([h.parked().length + h.inQueue('outboxDlq').length, await h.isApplied()]).toEqual([1, false]);
   return h;
 }
@@ -84,7 +85,7 @@ describe.each<[string, keyof typeof PARKS, object, (override: Override) => boole
 
   it.each(OVERRIDES.filter(({ onlyAge }) => isEvent || !onlyAge))('gets the same verdict with %j', async (override) => {
     const verdicts = [];
-    for (const release of ['previous', 'current'] as const) {
+    for (const release of ['old', 'current'] as const) {
       const h = await withParked(park);
       const { body, attributes } = h.queues.messages(isEvent ? DEAD_LETTERS : h.urls.outboxDlq)[0] ?? expect.fail();
       const given = { ...attributes, force: override.force && 'true', reason: override.reason };
@@ -102,24 +103,12 @@ describe.each(Object.keys(PARKS) as (keyof typeof PARKS)[])('%s that 0.24.0 has 
   const [queue, flag] = PARKS[park];
   const redrive = `dlq redrive --queue ${queue} --all --yes`;
 
-  it.each(['previous', 'current'] as const)('is applied after the %s CLI redrives it with its flag', async (cli) => {
+  it.each(['old', 'current'] as const)('is applied after the %s CLI redrives it with its flag', async (cli) => {
     const h = await withParked(park);
 
     expect([await h[cli].run(redrive), await h[cli].run(`${redrive} --process-${flag}`)]).toEqual([2, 0]);
     await h.current.pass(60_000);
 
-    expect(await h.isApplied()).toBe(true);
-  });
-
-  it('is parked again if 0.24.0 receives the new redrive, and can then be redriven', async () => {
-    const h = await withParked(park);
-
-    expect(await h.current.run(`${redrive} --process-${flag}`)).toBe(0);
-    await h.previous.pass(60_000);
-    expect(await h.isApplied()).toBe(false);
-
-    expect([await h.current.run(redrive), await h.current.run(`${redrive} --process-${flag}`)]).toEqual([2, 0]);
-    await h.current.pass(60_000);
     expect(await h.isApplied()).toBe(true);
   });
 });

@@ -9,8 +9,11 @@ import { FIXTURES } from './fixtures.ts';
 /** Below the repository's root, so that a bundle finds the AWS SDK and Commander. */
 const UNPACKED = join(import.meta.dirname, '../../../node_modules/.cache/releases');
 
-/** The `runtime` of 0.23.1, with which tests store the data of that release. */
-export const loadEarlierRuntime = () => loadBundle('runtime', join(FIXTURES, 'bundles/0.23.1'));
+export type EarlierRelease = '0.23.1' | '0.24.0';
+
+/** The `runtime` of a release before the previous one, with which tests store the data of that release. */
+export const loadEarlierRuntime = (release: EarlierRelease = '0.23.1') =>
+  loadBundle('runtime', join(FIXTURES, 'bundles', release));
 
 /**
  * Unpacks and loads a bundle. It uses `require`, so that Vitest does not spend time transforming the bundle.

@@ -88,13 +88,13 @@ describe.each(['previous', 'current'] as const)('a tie that the %s release has p
   });
 });
 
-it('a tie that the previous release has parked as MixedUnits can be decided after a plain redrive', async () => {
+it('a tie that 0.24.0 has parked as MixedUnits can be decided after a plain redrive', async () => {
   const inUnit =
     (ofNew: number): Sequence =>
     ({ body }) =>
       body.title === 'old' ? NOW + 100 : (NOW / 1000) * ofNew;
   const h = await aCatalog(inUnit(1));
-  await h.send(h.previous, edit('old', 100), edit('new', 900));
+  await h.send(h.earlier('0.24.0'), edit('old', 100), edit('new', 900));
   const [{ lastError }] = await h.json('dlq list');
   const section = sectionLinkedIn((await h.run('dlq show new')).printed.join('\n'));
   expect(lastError).toMatchObject({ name: 'MixedUnits', message: expect.stringContaining('either may be newer') });

@@ -112,14 +112,14 @@ it('repeating --all --process-expired applies no entry of an expired batch twice
   expect(await redrive('--id e1')).toMatchObject({ code: 0, applied: 2 });
 });
 
-it('--all --process-expired does not apply an entry of an expired batch that the previous release has parked', async () => {
+it('--all --process-expired does not apply an entry of an expired batch that 0.24.0 has parked', async () => {
   const h = await oneSource((r) => ({ provider: r.hmac({ ...DATED, batch: '$' }) }));
   const at = toIso(h.clock.now());
-  await h.send(h.previous, { body: [{ id: 'e1', type: 'paid', at }, 'unusable'] });
+  await h.send(h.earlier('0.24.0'), { body: [{ id: 'e1', type: 'paid', at }, 'unusable'] });
   await h.passDays(20);
   await h.run('dlq redrive --all --process-expired --yes');
-  await h.send(h.previous, { body: [{ id: 'late', type: 'paid', at }] });
-  await h.result(h.previous);
+  await h.send(h.earlier('0.24.0'), { body: [{ id: 'late', type: 'paid', at }] });
+  await h.result(h.earlier('0.24.0'));
 
   await h.run('dlq redrive --all --process-expired --yes');
   await h.result();
