@@ -132,6 +132,7 @@ it('the results of Resend and Supabase park the event for a 401, a 429, a 5xx an
   const expected = {
     ...quiet,
     401: 'parked',
+    402: 'parked',
     429: 'parked',
     500: 'parked',
     503: 'parked',
@@ -143,7 +144,7 @@ it('the results of Resend and Supabase park the event for a 401, a 429, a 5xx an
   const warnings = JSON.parse(await run('node returned-errors.ts'));
 
   expect(warnings).toEqual({
-    resend: expected,
+    resend: { ...expected, 402: [] },
     database: expected,
     auth: expected,
     storage: expected,

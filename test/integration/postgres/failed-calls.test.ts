@@ -1,7 +1,7 @@
 import { Pool } from 'pg';
 import { describe, onTestFinished } from 'vitest';
 import { fromPg, postgres } from '../../../lambda/postgres.ts';
-import { aMailingShop, describeFailedCalls } from '../../support/failed-calls.ts';
+import { aMailingShop, describeFailedCalls, describeKilledCall } from '../../support/failed-calls.ts';
 import { useServers } from '../../support/postgres/conformance.ts';
 import { resetDatabase } from '../../support/postgres/fixture.ts';
 import { urlOf } from '../../support/postgres/servers.ts';
@@ -10,8 +10,8 @@ const servers = useServers();
 
 const CREDIT = 'insert into accounts (id, balance) values ($1, 1)';
 
-describe.each(['handler', 'consumer', 'repair'] as const)('a step of a SQL %s that returns a failure', (place) => {
-  describeFailedCalls(async () => {
+describe.each(['handler', 'consumer', 'repair'] as const)('a failed call in a SQL %s', (place) => {
+  async function open() {
     await resetDatabase(servers());
     const pool = new Pool({ connectionString: urlOf(servers().port) });
     onTestFinished(() => pool.end());
@@ -19,18 +19,21 @@ describe.each(['handler', 'consumer', 'repair'] as const)('a step of a SQL %s th
     return aMailingShop(place, {
       handlerOf: (code) =>
         db.handler({
-          prepare: async ({ id }, work) => void (await code(work, id)),
-          apply: async ({ id }, { tx }) => void (await tx.query(CREDIT, [id])),
+          prepare: ({ id }, work) => code(work, id),
+          apply: ({ id }, { tx }, result) => tx.query(CREDIT, [id]).then(() => result as never),
         }),
       consumerOf: (code, options) =>
         db.consumer(
           {
-            prepare: async ({ payload }, work) => void (await code(work, Object(payload).id)),
-            apply: async ({ payload }, { tx }) => void (await tx.query(CREDIT, [Object(payload).id])),
+            prepare: ({ payload }, work) => code(work, Object(payload).id),
+            apply: ({ payload }, { tx }, result) => tx.query(CREDIT, [Object(payload).id]).then(() => result as never),
           },
           options,
         ),
       applied: async () => (await pool.query('select id from accounts order by id')).rows.map(({ id }) => id),
     });
-  });
+  }
+
+  describeFailedCalls(open);
+  if (place !== 'repair') describeKilledCall(open);
 });
