@@ -157,6 +157,7 @@ const DOUBTFUL: readonly Case[] = [
 const RETRIES: readonly Case[] = [
   ['Shopify', (r) => r.shopify(), shopify({ id: 7, note: 'a' }), shopify({ id: 7 })],
   ['Shopify, with the field in one subscription only', (r) => r.shopify(), shopify({ id: 7 }), shopify({ note: 'a' })],
+  ['Shopify, with the ID as text in one API version', (r) => r.shopify(), shopify({ id: 7 }), shopify({ id: '7' })],
   ['WhatsApp', (r) => r.meta(), CONTENT, message({ type: 'text' }, { contacts: [{ wa_id: '1' }] })],
   [
     'Postmark',
