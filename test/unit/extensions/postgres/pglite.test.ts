@@ -200,7 +200,7 @@ it.each(['write', 'get', 'query', 'step'])(
   },
 );
 
-it('rolls back a consumer that emits', async () => {
+it('rolls back a consumer that emits its own topic', async () => {
   const consumer = { handle: record as never };
 
   expect(await deliverTwice(record, { consumer })).toMatchObject({ log: ['evt_1'], parked: [{ reason: 'permanent' }] });
