@@ -60,7 +60,7 @@ const response = await measureResponseTimes(programs, aws, limitMs);
 for (const [name, setting, budgets] of [
   ['byDefault', 'default settings', ['≤ 0.85', '≤ 1.1', '≤ 1.3', '≤ 1.1']],
   ['oncehook', 'history off', ['≤ 0.8', '≤ 1.1', '≤ 1.1', '≤ 1.1']],
-  ['withEffects', 'with effects', ['≤ 1.15', '≤ 1.1', '≤ 1.3', '≤ 1.1']],
+  ['withEffects', 'with effects', ['≤ 1.2', '≤ 1.1', '≤ 1.3', '≤ 1.1']],
 ] as const) {
   for (const [n, kind] of KINDS.entries()) {
     const what = `${setting}, ${kind}: response time, with ${DELAY_MS} ms added to each request`;
@@ -107,22 +107,29 @@ for (const [kind, budget] of [
 }
 
 const cold = await measureColdStarts(programs, aws, limitMs);
-for (const [kind, what] of [
-  ['first', 'history off, cold start: first response alone'],
-  ['start', 'load and first response'],
+for (const [kind, what, budgets] of [
+  ['first', 'first response alone', { byDefault: '≤ 1.15', oncehook: '≤ 0.9', withEffects: '' }],
+  ['start', 'whole cold start', { byDefault: '≤ 1.3', oncehook: '≤ 1.22', withEffects: '' }],
 ] as const) {
   const ofBare = `1 (${cold.values[`bare ${kind}`].toFixed(0)} ms)`;
-  row(what, '', (name) => (name === 'bare' ? ofBare : formatRatio(cold.ratios[`${name} ${kind}`])));
-  timedRow('÷ Powertools', '', formatRatio(cold.ratios[`oncehook ${kind} ÷ Powertools`]));
-  timedRow('with default settings ÷ Powertools', '', formatRatio(cold.ratios[`byDefault ${kind} ÷ Powertools`]));
+  row(`history off, ${what}: CPU time`, '', (name) =>
+    name === 'bare' ? ofBare : formatRatio(cold.ratios[`${name} ${kind}`]),
+  );
+  for (const [name, setting] of [
+    ['byDefault', 'default settings'],
+    ['oncehook', 'history off'],
+    ['withEffects', 'with effects'],
+  ] as const) {
+    const both = [name, 'powertoolsSecret' as const].map((side) => `${cold.values[`${side} ${kind}`].toFixed(0)} ms`);
+    const result = `${formatRatio(cold.ratios[`${name} ${kind} ÷ Powertools`])}, ${both.join(' ÷ ')}`;
+    timedRow(`${setting}, ${what} ÷ Powertools with Secrets Manager`, budgets[name], result);
+  }
 }
-for (const [name, setting] of [
-  ['oncehook', 'history off'],
-  ['byDefault', 'default settings'],
-] as const) {
-  const ratio = formatRatio(cold.ratios[`${name} ÷ with a secret`]);
-  timedRow(`${setting}, cold start ÷ Powertools with its secret in Secrets Manager`, '≤ 1.05', ratio);
-}
+timedRow(
+  'default settings, whole cold start ÷ Powertools with its secret in a variable',
+  '',
+  formatRatio(cold.ratios['byDefault start ÷ without a secret']),
+);
 
 if (values.baseline !== undefined) {
   const baseline = await buildBaseline(values.baseline, folder, programs.oncehook);

@@ -3,14 +3,16 @@ import { invoicePaid } from './invoice.ts';
 import type { Programs } from './programs.ts';
 import { FINE, repeat } from './repeat.ts';
 import { startSide } from './side.ts';
-import { eventsFor, inTurn, type SideName, toBare, toPowertools } from './sides.ts';
+import { eventsFor, SIDES, toBare, toPowertools } from './sides.ts';
 
 const KINDS = ['start', 'first'] as const;
-type Figure = `${SideName | 'byDefault' | 'powertoolsSecret'} ${(typeof KINDS)[number]}`;
+const NAMES = ['withEffects', 'byDefault', 'powertoolsSecret', ...SIDES] as const;
+type Figure = `${(typeof NAMES)[number]} ${(typeof KINDS)[number]}`;
 
 /**
  * Measures the CPU time of a fresh process: for loading the function plus its first response, and for that response
- * only.
+ * only. The peer is the Powertools program that reads its secret during initialization, as Oncehook does. The other one
+ * would run the SDK's code for the first time during its response, which flatters Oncehook.
  */
 export async function measureColdStarts(programs: Programs, aws: AwsStub, limitMs: number) {
   aws.takeSent();
@@ -22,7 +24,7 @@ export async function measureColdStarts(programs: Programs, aws: AwsStub, limitM
     limitMs,
     async (round) => {
       const times: Partial<Record<Figure, number>> = {};
-      for (const name of ['byDefault', 'powertoolsSecret', ...inTurn(round)] as const) {
+      for (const name of round % 2 === 0 ? NAMES : NAMES.toReversed()) {
         const fresh = startSide(programs[name]);
         const { loadMs, cpuMs } = await fresh.run(eventsFor(name, 1, like));
         times[`${name} start`] = loadMs + cpuMs;
@@ -33,9 +35,8 @@ export async function measureColdStarts(programs: Programs, aws: AwsStub, limitM
     },
     {
       ...toBare(KINDS),
-      ...toPowertools(KINDS, ['byDefault', 'oncehook']),
-      'byDefault ÷ with a secret': ['byDefault start', 'powertoolsSecret start'],
-      'oncehook ÷ with a secret': ['oncehook start', 'powertoolsSecret start'],
+      ...toPowertools(KINDS, ['byDefault', 'oncehook', 'withEffects'], 'powertoolsSecret'),
+      'byDefault start ÷ without a secret': ['byDefault start', 'powertools start'],
     },
     FINE,
   );

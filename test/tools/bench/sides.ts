@@ -23,12 +23,16 @@ export const toBare = <Kind extends string>(kinds: readonly Kind[]) =>
   ) as Record<`${SideName} ${Kind}`, readonly [`${SideName} ${Kind}`, `bare ${Kind}`]>;
 
 /** Defines the ratio of each of Oncehook's programs to Powertools, for each kind of measurement. These have budgets. */
-export const toPowertools = <Kind extends string, Name extends string>(
+export const toPowertools = <Kind extends string, Name extends string, Peer extends string = 'powertools'>(
   kinds: readonly Kind[],
   names: readonly Name[],
+  peer?: Peer,
 ) =>
   Object.fromEntries(
     kinds.flatMap((kind) =>
-      names.map((name) => [`${name} ${kind} ÷ Powertools`, [`${name} ${kind}`, `powertools ${kind}`] as const]),
+      names.map((name) => [
+        `${name} ${kind} ÷ Powertools`,
+        [`${name} ${kind}`, `${peer ?? 'powertools'} ${kind}`] as const,
+      ]),
     ),
-  ) as Record<`${Name} ${Kind} ÷ Powertools`, readonly [`${Name} ${Kind}`, `powertools ${Kind}`]>;
+  ) as Record<`${Name} ${Kind} ÷ Powertools`, readonly [`${Name} ${Kind}`, `${NoInfer<Peer>} ${Kind}`]>;
