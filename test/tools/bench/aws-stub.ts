@@ -18,6 +18,19 @@ export interface Sent {
   readonly input: Record<string, unknown>;
 }
 
+/** A message to SQS as it was sent. */
+interface Message {
+  readonly MessageBody: string;
+  readonly MessageAttributes?: Readonly<Record<string, { readonly StringValue: string }>>;
+}
+
+/** A message as Lambda passes it to a function. */
+export interface QueueRecord {
+  readonly messageId: string;
+  readonly body: string;
+  readonly messageAttributes: Readonly<Record<string, { readonly stringValue: string }>>;
+}
+
 /**
  * A stub of the AWS services that the benchmarked functions call. It uses TLS, as AWS does, and runs in the benchmark's
  * own process, so that its CPU time is not charged to any function.
@@ -28,8 +41,10 @@ export interface AwsStub {
   readonly certificate: string;
   /** Returns the DynamoDB requests received since the last call. */
   takeSent(): readonly Sent[];
-  /** Returns the bodies of the SQS messages received since the last call. */
-  takeMessages(): readonly string[];
+  /** Returns the SQS messages received since the last call. */
+  takeMessages(): readonly QueueRecord[];
+  /** Returns when each POST to `/api` arrived since the last call, by `performance.now()`. */
+  takeCalls(): readonly number[];
   /** Sets the time that each later request waits before it is handled. */
   delay(ms: number): void;
   close(): void;
@@ -41,12 +56,18 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
   for (const table of [...tables, HISTORY_TABLE]) store.run('CreateTable', table);
   let delayMs = 0;
   let sent: Sent[] = [];
-  let messages: string[] = [];
+  let messages: QueueRecord[] = [];
+  const calls: number[] = [];
   const objects = new Map<string, Uint8Array>();
 
-  function take({ MessageBody: body }: { readonly MessageBody: string }) {
-    messages.push(body);
-    return { MessageId: `message-${messages.length}`, MD5OfMessageBody: createHash('md5').update(body).digest('hex') };
+  function take({ MessageBody: body, MessageAttributes = {} }: Message) {
+    const messageId = `message-${messages.length + 1}`;
+    const attributes = Object.entries(MessageAttributes).map(([name, { StringValue }]) => [
+      name,
+      { stringValue: StringValue },
+    ]);
+    messages.push({ messageId, body, messageAttributes: Object.fromEntries(attributes) });
+    return { MessageId: messageId, MD5OfMessageBody: createHash('md5').update(body).digest('hex') };
   }
 
   function handle({ method, url = '', headers }: IncomingMessage, body: Buffer): object {
@@ -61,7 +82,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
       const { Entries: entries, ...message } = JSON.parse(body.toString());
       if (entries === undefined) return take(message);
       return {
-        Successful: entries.map((entry: { Id: string; MessageBody: string }) => ({ Id: entry.Id, ...take(entry) })),
+        Successful: entries.map((entry: Message & { Id: string }) => ({ Id: entry.Id, ...take(entry) })),
       };
     }
     const [path = ''] = url.split('?');
@@ -75,6 +96,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
   const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
   const server = createServer({ cert: certificate, key }, async (request, response) => {
     const body = await buffer(request);
+    if (request.url === '/api') calls.push(performance.now());
     if (delayMs > 0) await setTimeout(delayMs);
     try {
       const output = handle(request, body);
@@ -101,6 +123,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
       messages = [];
       return taken;
     },
+    takeCalls: () => calls.splice(0),
     delay(ms) {
       delayMs = ms;
     },

@@ -19,7 +19,7 @@ const LEAST_EVENTS = 300;
 export async function workThrough(work: Side, aws: AwsStub): Promise<number> {
   let cpuMs = 0;
   for (let messages = aws.takeMessages(); messages.length > 0; messages = aws.takeMessages()) {
-    const ran = await work.run(messages.map((body, n) => ({ Records: [{ messageId: `${n}`, body }] })));
+    const ran = await work.run(messages.map((record) => ({ Records: [record] })));
     cpuMs += ran.cpuMs;
     aws.takeSent();
   }
