@@ -9,7 +9,7 @@ import type { Row } from '../budget.ts';
 import { type Checkout, hasRateLimit } from './checkout.ts';
 import { longOutageBacklog, lostResponses } from './idempotency-keys.ts';
 import { type Delivery, SECRET, type Simulation, simulate } from './simulate.ts';
-import { messageRequests, topicBacklog, topicLimit } from './topics.ts';
+import { messageRequests, resumedBurst, topicBacklog, topicLimit } from './topics.ts';
 
 type Measure = (checkout: Checkout, seed: number) => Promise<readonly Row[]>;
 type Route = (clock: Clock, request: Pick<PostRequest, 'timeout'>) => Promise<PostResult>;
@@ -256,6 +256,7 @@ export const SCENARIOS: Readonly<Record<string, Measure>> = {
   'message-outage': messageOutage,
   'topic-limit': topicLimit,
   'topic-backlog': topicBacklog,
+  'resumed-burst': resumedBurst,
   'lost-responses': lostResponses,
   'outage-backlog': longOutageBacklog,
   'retry-later': retryLater,

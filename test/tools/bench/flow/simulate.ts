@@ -5,7 +5,7 @@
 import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { ChangeMessageVisibilityRequest, SendMessageBatchRequest, SendMessageRequest } from '@aws-sdk/client-sqs';
-import { PAUSES_KEY } from '../../../../lambda/adapters/dynamodb/pause-record.ts';
+import { buildPause, PAUSES_KEY } from '../../../../lambda/adapters/dynamodb/pause-record.ts';
 import { textAttributes } from '../../../../lambda/adapters/sqs/send-batch.ts';
 import type { Consumer } from '../../../../lambda/authoring/once-consumer.ts';
 import type { Sources } from '../../../../lambda/authoring/source.ts';
@@ -60,6 +60,8 @@ export interface Scenario {
   readonly warmInstances?: number;
   /** The worker receives nothing before this time, counted from the start. */
   readonly pausedUntilMs?: number;
+  /** Every topic is paused from the start until this time. */
+  readonly topicsPausedUntilMs?: number;
   /** Each message becomes visible a random time after it is due, up to this long. @default 0 */
   readonly maxLateMs?: number;
   /** The time that an invocation takes in addition to its requests. @default 10 */
@@ -238,7 +240,14 @@ export async function simulate(checkout: Checkout, seed: number, scenario: Scena
     }
   }
 
-  await clock.run(Promise.all([deliverAll(), poll()]));
+  async function pauseTopics(forMs = 0): Promise<void> {
+    if (forMs === 0) return;
+    store.run('UpdateItem', buildPause(SETTINGS.inboxTable, '*', { by: 'ada', reason: 'outage', at: toIso(T0) }));
+    await clock.sleep(milliseconds(forMs));
+    store.run('UpdateItem', buildPause(SETTINGS.inboxTable, '*', clock.now()));
+  }
+
+  await clock.run(Promise.all([pauseTopics(scenario.topicsPausedUntilMs), deliverAll(), poll()]));
   const lost = deliveries.find(({ id }) => !processedAtMs.has(id) && !parked.has(id));
   const [problem = lost && `${lost.id} was not processed`] = problems;
   if (problem !== undefined) throw new Error(problem);

@@ -5,7 +5,7 @@ import type { Clock } from '../../../../lambda/core/ports.ts';
 import { milliseconds } from '../../../../lambda/core/time.ts';
 import type { Row } from '../budget.ts';
 import type { Checkout } from './checkout.ts';
-import { type Delivery, type Simulation, simulate } from './simulate.ts';
+import { type Delivery, type Scenario, type Simulation, simulate } from './simulate.ts';
 
 /** The calls that the API allows in a second, which is also its burst. */
 const QUOTA = 5;
@@ -59,7 +59,7 @@ function consume(
   deliveries: readonly Delivery[],
   options: object | undefined,
   call: (clock: Clock) => Promise<void> = nothing,
-  warmInstances = 50,
+  settings: Pick<Scenario, 'warmInstances' | 'topicsPausedUntilMs'> = {},
 ): Promise<Simulation> {
   const sources = (): Sources =>
     checkout.defineSources({ shop: { provider: checkout.standardWebhooks(), on: { '*': nothing } } });
@@ -70,7 +70,7 @@ function consume(
       other: nothing,
     } as never);
   };
-  return simulate(checkout, seed, { deliveries, sources, consumer, warmInstances });
+  return simulate(checkout, seed, { deliveries, sources, consumer, warmInstances: 50, ...settings });
 }
 
 export const messagesOf = (topic: string, count: number, everyMs: number): readonly Delivery[] =>
@@ -125,6 +125,30 @@ export const topicBacklog = async (checkout: Checkout, seed: number): Promise<re
     { otherWait: UNDER_A_SECOND },
   );
 
+/** The messages arrive together during a pause, and the consumer turns a refusal into `RetryLater(1)`. */
+export async function resumedBurst(checkout: Checkout, seed: number): Promise<readonly Row[]> {
+  const topicsPausedUntilMs = 20 * 60_000;
+  const api = createApi();
+  const callsBySecond = new Map<number, number>();
+  async function call(clock: Clock): Promise<void> {
+    const second = Math.floor(clock.now() / 1000);
+    callsBySecond.set(second, (callsBySecond.get(second) ?? 0) + 1);
+    if (!(await api.call(clock))) throw new checkout.RetryLater(1, '429');
+  }
+  const messages = messagesOf('crm', 1000, ARRIVAL_MS);
+  const { processedAtMs } = await consume(checkout, seed, messages, undefined, call, { topicsPausedUntilMs });
+  const doneSeconds = Math.ceil((Math.max(...processedAtMs.values()) - topicsPausedUntilMs) / 1000);
+  return [
+    [
+      '1,000 messages after a pause of 20 minutes: most calls in a second',
+      '≤ 30',
+      `${Math.max(...callsBySecond.values())}`,
+    ],
+    ['refusals', '≤ 1,000', api.refusals().toLocaleString('en')],
+    ['last message, after the pause', '', `${doneSeconds} s`],
+  ];
+}
+
 export async function messageRequests(checkout: Checkout, seed: number): Promise<readonly Row[]> {
   const count = async (options?: object, messages = 1): Promise<number> => {
     if (options !== undefined && !accepts(checkout, options)) return Number.NaN;
@@ -132,7 +156,7 @@ export async function messageRequests(checkout: Checkout, seed: number): Promise
     return dynamodbRequests - pauseReads;
   };
   // One instance handles 600 messages in a minute, so the reads depend only on how long it caches them.
-  const minute = await consume(checkout, seed, messagesOf('crm', 600, 100), undefined, nothing, 1);
+  const minute = await consume(checkout, seed, messagesOf('crm', 600, 100), undefined, nothing, { warmInstances: 1 });
   const slow = { rateLimit: { perSecond: 1 } };
   const admitted = await count(slow);
   return [
