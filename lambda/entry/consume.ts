@@ -11,8 +11,10 @@ import { isSyntheticMessage } from '../core/self-test.ts';
 import { UserError } from '../core/user-error.ts';
 import { readEnvironment } from '../environment.ts';
 import { createConsumeFunction } from './consume-function.ts';
+import { rehearseMessage } from './rehearse.ts';
 import { serve } from './serve.ts';
 import { connectTargets } from './targets.ts';
+import { warmUp } from './warm-up.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 // The stack does not deploy this function unless the entry module exports a consumer.
@@ -36,6 +38,8 @@ const parts = {
   targets: connectTargets(sqs),
 };
 const consume = createConsumeFunction(config, parts);
+
+await warmUp(telemetry, [parts.recordWindow, () => rehearseMessage(createConsumeFunction, config)]);
 
 export const handler = serve(
   withSelfTest(consume, {

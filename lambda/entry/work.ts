@@ -14,8 +14,10 @@ import { METRICS } from '../contract.ts';
 import { SELF_TEST_SOURCE } from '../core/self-test.ts';
 import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { ruleKeysOf } from '../identity/removed-key.ts';
+import { rehearseQueuedEvent } from './rehearse.ts';
 import { serve } from './serve.ts';
 import { connectTargets } from './targets.ts';
+import { warmUp } from './warm-up.ts';
 import { withSelfTest } from './with-self-test.ts';
 import { createWorkFunction } from './work-function.ts';
 
@@ -42,6 +44,8 @@ const parts = {
   history: history === undefined ? undefined : { ...history, objects: bodies, onOverdue },
 };
 const work = createWorkFunction(config, parts);
+
+await warmUp(telemetry, [parts.recordWindow, () => rehearseQueuedEvent(createWorkFunction, config, history)]);
 
 export const handler = serve(
   withSelfTest(work, {

@@ -68,7 +68,7 @@ export interface Receiver {
   secretDelay?: Promise<void> | undefined;
   readonly secretReads: () => number;
   /** Starts new instances of both functions, which keep the key record, and runs the receiver's initialization. */
-  makeReady(): Promise<void>;
+  makeReady(rehearse?: (isInline: boolean) => unknown): Promise<void>;
   readonly outcomes: readonly EventOutcome[];
   /** The event that was reported to telemetry with each outcome. */
   readonly ended: readonly EndedEvent[];
@@ -183,14 +183,14 @@ export async function createReceiver(
     rejections,
     secretText: JSON.stringify(secrets),
     secretReads: () => reads,
-    makeReady() {
+    makeReady(rehearse) {
       const newParts = () => ({
         ...parts,
         loadRuleKeys: createKeyRecord(stage.client, config.inboxTable, ruleKeysOf(sources), parts.telemetry),
       });
       receive = createReceiveFunction(config, newParts());
       work = createWorkFunction(config, newParts());
-      return receive.makeReady();
+      return receive.makeReady(rehearse);
     },
     send: (source, delivery) => mustAwaitRequests(receive)(toApiEvent(source, delivery), living(10_000)),
     sendSigned(source, { id = 'msg_1', secret, ...delivery }) {

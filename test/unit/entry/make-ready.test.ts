@@ -1,5 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
+import { rehearseDelivery } from '../../../lambda/entry/rehearse.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
+import { CONFIG } from '../../support/config.ts';
 import { event, make, outage } from '../../support/flows/a-receiver.ts';
 import { createReceiver } from '../../support/receiver.ts';
 
@@ -27,23 +30,62 @@ describe('before its first delivery, a receiver', () => {
     expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
   });
 
-  it.each(['DynamoDB', 'Secrets Manager'])('waits at most half a second for a stalled %s', async (service) => {
+  it.each(['DynamoDB', 'Secrets Manager', 'rehearsal'])(
+    'waits at most half a second for a stalled %s',
+    async (service) => {
+      const receiver = await make();
+      const never = new Promise<void>(() => {});
+      if (service === 'DynamoDB') receiver.stage.intercept(() => ({ wait: never }));
+      if (service === 'Secrets Manager') receiver.secretDelay = never;
+      vi.useFakeTimers();
+      onTestFinished(() => void vi.useRealTimers());
+      const ready = vi.fn();
+
+      void receiver.makeReady(() => service === 'rehearsal' && never).then(ready);
+      await vi.advanceTimersByTimeAsync(500);
+      expect(ready).toHaveBeenCalled();
+
+      receiver.stage.intercept(undefined);
+      receiver.secretDelay = undefined;
+      await vi.advanceTimersByTimeAsync(3000);
+      expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
+    },
+  );
+
+  it.each([
+    [
+      'throws',
+      () => {
+        throw outage;
+      },
+    ],
+    ['rejects', () => Promise.reject(outage)],
+  ])('ignores a rehearsal that %s', async (_, rehearse) => {
     const receiver = await make();
-    const never = new Promise<void>(() => {});
-    if (service === 'DynamoDB') receiver.stage.intercept(() => ({ wait: never }));
-    else receiver.secretDelay = never;
-    vi.useFakeTimers();
-    onTestFinished(() => void vi.useRealTimers());
-    const ready = vi.fn();
 
-    void receiver.makeReady().then(ready);
-    await vi.advanceTimersByTimeAsync(500);
-    expect(ready).toHaveBeenCalled();
+    await receiver.makeReady(rehearse);
 
-    receiver.stage.intercept(undefined);
-    receiver.secretDelay = undefined;
-    await vi.advanceTimersByTimeAsync(3000);
     expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
+  });
+
+  it("rehearses without its own clients, log or handlers, and then applies a real event with the made-up one's names", async () => {
+    const handle = vi.fn(async () => {});
+    const provider = hmac({ header: 'x-signature', id: '$.id', redelivers: true });
+    const sources = defineSources({ rehearsal: { provider, on: { '*': handle } } });
+    const receiver = await createReceiver(sources, { rehearsal: ['a secret of the test'] });
+    let response: unknown;
+
+    await receiver.makeReady(async (isInline) => {
+      response = await rehearseDelivery(createReceiveFunction, CONFIG, undefined, isInline);
+    });
+
+    expect(response).toMatchObject({ statusCode: 200, body: expect.stringContaining('processed') });
+    const ofRecord = { input: { Key: { id: { S: 'rate:#keys' } } } };
+    expect([receiver.secretReads(), receiver.stage.calls]).toMatchObject([1, [ofRecord]]);
+    expect([handle.mock.calls, receiver.outcomes]).toEqual([[], []]);
+
+    await receiver.sendSigned('rehearsal', { body: '{"id":"rehearsal"}' });
+    expect([handle.mock.calls.length, receiver.outcomes]).toMatchObject([1, [{ kind: 'processed' }]]);
   });
 
   it('uses only the key record in DynamoDB if every source is queued', async () => {
