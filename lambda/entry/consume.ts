@@ -39,7 +39,12 @@ const parts = {
 };
 const consume = createConsumeFunction(config, parts);
 
-await warmUp(telemetry, [parts.recordWindow, () => rehearseMessage(createConsumeFunction, config)]);
+// Most consumers call `fetch`, whose code Node.js loads at the first use of one of its classes.
+await warmUp(telemetry, [
+  parts.recordWindow,
+  () => rehearseMessage(createConsumeFunction, config),
+  () => new Headers(),
+]);
 
 export const handler = serve(
   withSelfTest(consume, {
