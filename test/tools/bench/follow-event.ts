@@ -1,4 +1,4 @@
-/** Follows one event through each function, from its delivery to its consumer's call. */
+/** Follows one event through each function, from its delivery to the last call of its chain of three messages. */
 import { createHmac, randomUUID } from 'node:crypto';
 import { toApiEvent } from '../../support/api-event.ts';
 import { TABLES } from '../../support/config.ts';
@@ -34,7 +34,7 @@ function only(Records: readonly object[]): readonly object[] {
   return [{ Records }];
 }
 
-/** @returns Each instance's run, and the time from the commit to the arrival of the consumer's call. */
+/** @returns Each instance's first run, and the time from the event's commit to the arrival of the first and third call. */
 export async function followEvent(sides: Readonly<Record<Instance, Side>>, aws: AwsStub) {
   const inline = await sides.inline.run([invoicePaid()]);
   only(takeStream(aws));
@@ -42,10 +42,15 @@ export async function followEvent(sides: Readonly<Record<Instance, Side>>, aws: 
   const work = await sides.work.run(only(aws.takeMessages()));
 
   const committedAt = performance.now();
-  const dispatch = await sides.dispatch.run(only(takeStream(aws)));
-  const consume = await sides.consume.run(only(aws.takeMessages()));
-  const [calledAt] = aws.takeCalls();
-  if (calledAt === undefined) throw new Error('the consumer made no call');
+  const passMessage = async () => ({
+    dispatch: await sides.dispatch.run(only(takeStream(aws))),
+    consume: await sides.consume.run(only(aws.takeMessages())),
+  });
+  const { dispatch, consume } = await passMessage();
+  await passMessage();
+  await passMessage();
+  const [callMs, , thirdCallMs] = aws.takeCalls().map((calledAt) => calledAt - committedAt);
+  if (callMs === undefined || thirdCallMs === undefined) throw new Error('the consumer did not make three calls');
   const runs: Readonly<Record<Instance, RunResult>> = { inline, queued, work, dispatch, consume };
-  return { runs, callMs: calledAt - committedAt };
+  return { runs, callMs, thirdCallMs };
 }

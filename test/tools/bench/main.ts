@@ -24,7 +24,7 @@ const baseline = values.baseline === undefined ? [] : ['--baseline', values.base
 
 const BENCHMARKS: readonly (readonly [file: string, ...args: string[]])[] = [
   ['alternatives.ts', '--seconds', smallest ? '0' : seconds, ...baseline, ...(cpu ? ['--cpu'] : [])],
-  ['whole-path.ts', '--seconds', smallest ? '0' : '40'],
+  ['whole-path.ts', '--seconds', smallest ? '0' : '30'],
   ['contention.ts'],
   ['busy-items/main.ts', ...(smallest ? ['one-account'] : [])],
   ['strict-checks.ts'],

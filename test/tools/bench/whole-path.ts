@@ -1,6 +1,6 @@
 /**
  * Times what follows the receiver's usual path, in a small and a large project with default settings:
- * `node test/tools/bench/whole-path.ts`. `--seconds N` is the time for each project's rounds.
+ * `node test/tools/bench/whole-path.ts`. `--seconds N` is the time for each project's cold starts.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,69 +15,73 @@ import { prepareFunctions } from './programs.ts';
 import { estimate } from './repeat.ts';
 import { DELAY_MS } from './response-times.ts';
 import { type Side, startSide } from './side.ts';
+import { sized } from './smallest.ts';
 
-const { values } = parseArgs({ options: { seconds: { type: 'string', default: '40' } } });
+const { values } = parseArgs({ options: { seconds: { type: 'string', default: '30' } } });
 
-/** The events after which an instance counts as warm. */
-const WARM_UP = 3;
+/** The events after which an instance counts as warm. As many more are then measured. */
+const WARM_UP = sized(20);
 
 const folder = await mkdtemp(join(tmpdir(), 'oncehook-bench-'));
 const aws = await startAwsStub(JSON.stringify({ stripe: [STRIPE_SECRET], github: [SECRET] }));
 const { bundle, own, history } = await prepareFunctions(folder, aws);
 aws.delay(DELAY_MS);
 
-type Round = Readonly<Record<'cold' | 'warm', Awaited<ReturnType<typeof followEvent>>>>;
+type Followed = Awaited<ReturnType<typeof followEvent>>;
 
-async function measure(project: string): Promise<readonly Round[]> {
+/** Starts new instances, and follows events through them one after another. */
+async function follow(bundles: string, count: number): Promise<readonly Followed[]> {
+  const sides: Readonly<Record<Instance, Side>> = {
+    inline: startSide(own(bundles, 'receive', history(false))),
+    queued: startSide(own(bundles, 'receive', history(false))),
+    work: startSide(own(bundles, 'work', history(false))),
+    dispatch: startSide(own(bundles, 'dispatch')),
+    consume: startSide(own(bundles, 'consume')),
+  };
+  const followed: Followed[] = [];
+  while (followed.length < count) followed.push(await followEvent(sides, aws));
+  for (const name of INSTANCES) await sides[name].end();
+  return followed;
+}
+
+async function measure(project: string): Promise<Readonly<Record<'cold' | 'warm', readonly Followed[]>>> {
   const bundles = bundle(project, `test/tools/bench/projects/${project}.ts`, false);
   const endsAt = performance.now() + Number(values.seconds) * 1000;
-  const rounds: Round[] = [];
-  do {
-    const sides: Readonly<Record<Instance, Side>> = {
-      inline: startSide(own(bundles, 'receive', history(false))),
-      queued: startSide(own(bundles, 'receive', history(false))),
-      work: startSide(own(bundles, 'work', history(false))),
-      dispatch: startSide(own(bundles, 'dispatch')),
-      consume: startSide(own(bundles, 'consume')),
-    };
-    const cold = await followEvent(sides, aws);
-    for (let n = 1; n < WARM_UP; n++) await followEvent(sides, aws);
-    rounds.push({ cold, warm: await followEvent(sides, aws) });
-    for (const name of INSTANCES) await sides[name].end();
-  } while (performance.now() < endsAt);
-  return rounds;
+  const cold: Followed[] = [];
+  do cold.push(...(await follow(bundles, 1)));
+  while (performance.now() < endsAt);
+  return { cold, warm: (await follow(bundles, 2 * WARM_UP)).slice(WARM_UP) };
 }
 
 const projects = [await measure('small'), await measure('large')];
 aws.close();
 await rm(folder, { recursive: true });
 
-function print(what: string, ...figures: readonly ((round: Round) => number)[]): void {
-  const [small = '', ...large] = projects.map((rounds) =>
-    figures.map((figure) => `${estimate(rounds.map(figure)).middle.toFixed(0)} ms`).join(' / '),
+type Figure = readonly [state: 'cold' | 'warm', read: (followed: Followed) => number];
+
+function print(what: string, ...figures: readonly Figure[]): void {
+  const [small = '', ...large] = projects.map((project) =>
+    figures.map(([state, read]) => `${estimate(project[state].map(read)).middle.toFixed(0)} ms`).join(' / '),
   );
   printRow([what, '', small, 'varies'], large);
 }
 
 printHeading('CPU time of the initialization / the first invocation / a warm one', ['Small project', 'Large project']);
 for (const [name, what] of [
-  ['inline', '`receive`, inline source'],
-  ['queued', '`receive`, queued source'],
-  ['work', '`work`'],
-  ['dispatch', '`dispatch`'],
-  ['consume', '`consume`'],
+  ['inline', 'Receiver, inline source'],
+  ['queued', 'Receiver, queued source'],
+  ['work', 'Worker'],
+  ['dispatch', 'Dispatcher'],
+  ['consume', 'Consumer'],
 ] as const) {
-  print(
-    what,
-    ({ cold }) => cold.runs[name].loadMs,
-    ({ cold }) => cold.runs[name].cpuMs,
-    ({ warm }) => warm.runs[name].cpuMs,
-  );
+  const cpuMs = ({ runs }: Followed): number => runs[name].cpuMs;
+  print(what, ['cold', ({ runs }) => runs[name].loadMs], ['cold', cpuMs], ['warm', cpuMs]);
 }
 
 printHeading(`Delay, cold / warm, with ${DELAY_MS} ms added to each request`, ['Small project', 'Large project']);
-print(
-  "from a commit to its consumer's call",
-  ({ cold }) => cold.callMs,
-  ({ warm }) => warm.callMs,
-);
+for (const [delay, what] of [
+  ['callMs', "From a commit to its consumer's call"],
+  ['thirdCallMs', 'To the third call of a chain'],
+] as const) {
+  print(what, ['cold', (followed) => followed[delay]], ['warm', (followed) => followed[delay]]);
+}

@@ -2,7 +2,7 @@
 import { defineSources, github, onceConsumer, secret, standardWebhooks, stripe } from 'oncehook';
 import Stripe from 'stripe';
 import { z } from 'zod';
-import { callApi, takeOrder } from './orders.ts';
+import { callApi, chain, takeOrder } from './orders.ts';
 
 const times = <Value>(length: number, prefix: string, make: () => Value): Record<string, Value> =>
   Object.fromEntries(Array.from({ length }, (_, n) => [`${prefix}${n}`, make()]));
@@ -29,4 +29,4 @@ export const sources = defineSources({
   ...times(10, 'partner', () => ({ provider: standardWebhooks(), on: times(20, 'order.stage', rule) })),
 });
 
-export const consumer = onceConsumer({ 'order.ship': callApi, ...times(40, 'report', () => callApi) });
+export const consumer = onceConsumer({ ...chain, ...times(40, 'report', () => callApi) });

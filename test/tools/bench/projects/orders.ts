@@ -19,3 +19,17 @@ export const callApi: MessageHandler = async ({ payload }, work) => {
     return response.text();
   });
 };
+
+const callThenEmit =
+  (topic: string): MessageHandler =>
+  async (message, work) => {
+    await callApi(message, work);
+    work.emit(topic, { after: message.id });
+  };
+
+/** A chain of three messages, each of which makes one call. */
+export const chain = {
+  'order.ship': callThenEmit('order.mail'),
+  'order.mail': callThenEmit('order.close'),
+  'order.close': callApi,
+};
