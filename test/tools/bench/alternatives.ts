@@ -107,14 +107,13 @@ for (const [kind, budget] of [
 }
 
 const cold = await measureColdStarts(programs, aws, limitMs);
+row('history off, whole cold start: CPU time', '', (name) =>
+  name === 'bare' ? `1 (${cold.values['bare start'].toFixed(0)} ms)` : formatRatio(cold.ratios[`${name} start`]),
+);
 for (const [kind, what, budgets] of [
   ['first', 'first response alone', { byDefault: '≤ 1.15', oncehook: '≤ 0.9', withEffects: '' }],
   ['start', 'whole cold start', { byDefault: '≤ 1.3', oncehook: '≤ 1.22', withEffects: '' }],
 ] as const) {
-  const ofBare = `1 (${cold.values[`bare ${kind}`].toFixed(0)} ms)`;
-  row(`history off, ${what}: CPU time`, '', (name) =>
-    name === 'bare' ? ofBare : formatRatio(cold.ratios[`${name} ${kind}`]),
-  );
   for (const [name, setting] of [
     ['byDefault', 'default settings'],
     ['oncehook', 'history off'],

@@ -34,7 +34,7 @@ export async function measureColdStarts(programs: Programs, aws: AwsStub, limitM
       return times as Record<Figure, number>;
     },
     {
-      ...toBare(KINDS),
+      ...toBare(['start']),
       ...toPowertools(KINDS, ['byDefault', 'oncehook', 'withEffects'], 'powertoolsSecret'),
       'byDefault start ÷ without a secret': ['byDefault start', 'powertools start'],
     },
