@@ -63,18 +63,19 @@ it('keeps the counts of the overview after a restart', async () => {
   await audit(page, 'overview-after-restart');
 }, 240_000);
 
-it('reconnects an open tab after a restart with the same data folder', async () => {
+it("refuses an open tab's token after a restart with the same data folder, and tells the tab to open the new URL", async () => {
   const workplace = aWorkplace();
   const first = await start(workplace);
+  const old = new URL(workplace.readState().consoleUrl);
   const page = await first.open('events');
   await expectMain(page).toContain('No events yet');
   await first.stop();
-  await expectText(page.getByRole('alert')).toMatch(/^Disconnected/);
 
-  await (await start(workplace)).send('evt_later');
+  await start(workplace);
 
-  await expectMain(page).toContain('evt_later');
-  expect(await page.getByRole('alert').count()).toBe(0);
+  const current = new URL(workplace.readState().consoleUrl);
+  expect((await fetch(new URL(old.pathname, current))).status).toBe(404);
+  await expectText(page.getByRole('alert')).toMatch(/^Disconnected.*If it prints another URL, open that/);
 }, 240_000);
 
 it('shows one notice while the emulator hangs under oncehook console, and recovers on every page', async () => {
