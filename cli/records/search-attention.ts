@@ -10,11 +10,11 @@ import { hasPlaceholder } from '../../lambda/providers/engine/event-id.ts';
 import type { IndexEntry } from '../aws/operator-history.ts';
 import { unavailable } from '../base/expected-error.ts';
 import { matchesSource, type SourceFilter } from '../base/source-filter.ts';
-import { readRows } from './emissions.ts';
 import type { HistoryServices } from './event-services.ts';
 import { type EventStatus, splitKey } from './event-summary.ts';
 import { isOwnSource } from './find-event.ts';
 import type { MessageStatus } from './messages.ts';
+import { readRows } from './read-rows.ts';
 
 interface AttentionFilter extends SourceFilter {
   readonly status?: EventStatus | undefined;

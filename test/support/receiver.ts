@@ -50,6 +50,8 @@ export interface Receiver {
   workAll(queue?: string): Promise<void>;
   /** Replaces both functions with those of another release. `undefined` records none, as version 0.3.0 did. */
   setRelease(release: string | undefined): void;
+  /** Runs another release's worker from now on. */
+  deployWorker(create: typeof createWorkFunction): void;
   /** Runs the scheduled history cleanup. */
   cleanUp(): Promise<unknown>;
   readonly warnings: readonly string[];
@@ -138,7 +140,8 @@ export async function createReceiver(
     exchange,
   };
   let receive = createReceiveFunction(config, parts);
-  let work = createWorkFunction(config, parts);
+  let createWorker = createWorkFunction;
+  let work = createWorker(config, parts);
   const living = (ms: number) => ({ endsAt: plus(clock.now(), ms), signal: new AbortController().signal });
   const receiver: Receiver = {
     stage,
@@ -154,7 +157,11 @@ export async function createReceiver(
     logged,
     setRelease(release) {
       receive = createReceiveFunction({ ...config, release }, parts);
-      work = createWorkFunction({ ...config, release }, parts);
+      work = createWorker({ ...config, release }, parts);
+    },
+    deployWorker(create) {
+      createWorker = create;
+      work = create(config, parts);
     },
     cleanUp: () => mustAwaitRequests(work)(HISTORY.cleanupEvent, living(120_000)),
     async work(queue = EVENTS) {
@@ -189,7 +196,7 @@ export async function createReceiver(
         loadRuleKeys: createKeyRecord(stage.client, config.inboxTable, ruleKeysOf(sources), parts.telemetry),
       });
       receive = createReceiveFunction(config, newParts());
-      work = createWorkFunction(config, newParts());
+      work = createWorker(config, newParts());
       return receive.makeReady(rehearse);
     },
     send: (source, delivery) => mustAwaitRequests(receive)(toApiEvent(source, delivery), living(10_000)),

@@ -5,10 +5,10 @@ import { isExpectedError } from '../../base/expected-error.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { plural } from '../../base/printable.ts';
 import { suggest } from '../../base/suggest.ts';
-import { readRows } from '../../records/emissions.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import { splitKey } from '../../records/event-summary.ts';
 import { isOwnSource } from '../../records/find-event.ts';
+import { readRows } from '../../records/read-rows.ts';
 import { type EventFilter, matches } from '../../records/search-history.ts';
 
 const UNFINISHED = ['failed', 'parked'] as const;

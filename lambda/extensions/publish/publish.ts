@@ -18,8 +18,8 @@ import { createPublishStore } from './publish-store.ts';
  *
  * - Events arrive in any order, unless you use `order` and a FIFO queue whose `group` is the resource.
  * - Receivers that share a target must name their sources differently, or different messages can get the same key.
- * - Outbox messages keep their keys in a replay. After the dedup window, however, keys follow the order of the
- *   `work.emit` calls. If the handler now emits different messages, a reader can then drop one or apply one twice.
+ * - A replay does not send earlier outbox messages again, unless its event is `archived`. Their keys then follow the order
+ *   of the `work.emit` calls, so if the handler now emits different messages, a reader can drop one or apply one twice.
  * - With `outboxFifo`, a slow target delays its whole group. To avoid that, emit one message for each target, with its
  *   own topic and `group`.
  *

@@ -77,7 +77,7 @@ describe.each(shapes)('in the shape %s', (shape) => {
     expect(await h.finish()).toEqual({ balances: { e1: 2 }, mailed: [], parked: 0 });
   });
 
-  it('a replay that is parked as MessagesForgotten writes once more', async () => {
+  it('a replay that is parked as MessagesForgotten writes once more, and its receipt is not mailed again', async () => {
     const h = await inState('MessagesForgotten', async (shop, old) => {
       await pay(old);
       shop.clock.advance(days(13));
@@ -89,12 +89,12 @@ describe.each(shapes)('in the shape %s', (shape) => {
 
     expect(await h.finish('dlq redrive --id e1 --process-expired')).toEqual({
       balances: { e1: 2 },
-      mailed: [h.code.to],
+      mailed: [],
       parked: 0,
     });
   });
 
-  it('a failing replay with --repeat-messages writes once more', async () => {
+  it('a failing replay with --repeat-messages writes once more, and its receipt is not mailed again', async () => {
     const h = await inState('mayRepeatMessages', async (shop, old) => {
       await pay(old);
       shop.clock.advance(days(13));
@@ -106,7 +106,7 @@ describe.each(shapes)('in the shape %s', (shape) => {
 
     await h.finish();
 
-    expect(await h.finish('dlq redrive --all')).toEqual({ balances: { e1: 2 }, mailed: [h.code.to], parked: 0 });
+    expect(await h.finish('dlq redrive --all')).toEqual({ balances: { e1: 2 }, mailed: [], parked: 0 });
   });
 
   describe('a resend that is parked as ReplayDiscarded', () => {

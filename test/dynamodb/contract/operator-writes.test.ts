@@ -68,19 +68,19 @@ describe.each(dynamoStages)("an operator's writes: %s", (_name, makeStage) => {
     expect([await inbox.noteUnconfirmed(parked, note), (await read()).unconfirmed]).toMatchObject([true, note]);
   });
 
-  it.each(['discarded', 'cleared'])('restores a %s row that has no lastError when its hold ends', async (status) => {
+  it('restores a cleared row that has no lastError when its hold ends', async () => {
     const { inbox } = await make();
     const key = consumerKey(aMessage.id);
     const action = { at: T0, by: 'ada', reason: 'wrong' };
-    const message = { ...aMessage, createdAt: T0, emittedAt: plus(T0, 1) };
+    const message = { ...aMessage, createdAt: T0 };
     await inbox.messages.hold(message, action, 'forever');
     await inbox.messages.discard(key, action);
     const seen = await inbox.read(key);
-    if (status === 'cleared' && seen !== undefined)
+    if (seen !== undefined)
       await inbox.clear(seen, { at: toIso(T0), by: 'ada', reason: 'mistake', was: 'parked', processedAt: undefined });
     await inbox.messages.hold(message, action, 'forever');
 
     expect(await inbox.messages.release(key, T0)).toEqual({ isChanged: true, found: 'held' });
-    expect(messageStatusOf(await inbox.read(key))).toBe(status);
+    expect(messageStatusOf(await inbox.read(key))).toBe('cleared');
   });
 });

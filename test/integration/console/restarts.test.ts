@@ -66,14 +66,14 @@ it('keeps the counts of the overview after a restart', async () => {
 it("refuses an open tab's token after a restart with the same data folder, and tells the tab to open the new URL", async () => {
   const workplace = aWorkplace();
   const first = await start(workplace);
-  const old = new URL(workplace.readState().consoleUrl);
+  const old = new URL(String(workplace.readState().consoleUrl));
   const page = await first.open('events');
   await expectMain(page).toContain('No events yet');
   await first.stop();
 
   await start(workplace);
 
-  const current = new URL(workplace.readState().consoleUrl);
+  const current = new URL(String(workplace.readState().consoleUrl));
   expect((await fetch(new URL(old.pathname, current))).status).toBe(404);
   await expectText(page.getByRole('alert')).toMatch(/^Disconnected.*If it prints another URL, open that/);
 }, 240_000);

@@ -4,12 +4,14 @@ import { createApp } from '../../../cli/console/server/app.ts';
 import { toMessageBody } from '../../../lambda/adapters/sqs/message-body.ts';
 import { MAX_RECEIVES } from '../../../lambda/contract.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
+import type { Targets } from '../../../lambda/core/publication.ts';
 import { hours, plus, toIso } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
 import { type Consumer, type Handler, onceConsumer } from '../../../lambda/oncehook.ts';
 import { queueIn } from '../cli/a-queue.ts';
 import { CONFIG, TABLES } from '../config.ts';
 import { mustAwaitRequests } from '../pending-requests.ts';
+import { loadBundle } from '../releases/bundles.ts';
 import { aLedger } from './a-bad-release.ts';
 
 /** Emits a message to the payload's address, in its customer's FIFO group. */
@@ -33,6 +35,7 @@ interface Options {
   readonly uniqueIds?: boolean;
   readonly hasSteps?: boolean;
   readonly name?: string;
+  readonly targets?: Targets;
   /** Replaces the consumer that mails. */
   readonly consumer?: Consumer;
 }
@@ -157,4 +160,11 @@ export async function aMailer({ isFifo = false, hasSteps = false, name = '', ...
       return response.ok ? JSON.parse(await response.text()) : response.text();
     },
   };
+}
+
+/** Its worker is that of 0.25.0, whose replays sent their event's messages again, perhaps with a corrected payload. */
+export async function aCorrectingMailer(options: Options = {}) {
+  const m = await aMailer(options);
+  m.deployWorker(loadBundle('runtime').createWorkFunction);
+  return m;
 }

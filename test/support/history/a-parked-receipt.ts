@@ -1,5 +1,5 @@
 import { type Handler, Permanent } from '../../../lambda/oncehook.ts';
-import { aMailer } from './a-mailer.ts';
+import { aCorrectingMailer } from './a-mailer.ts';
 
 export const ID = 'ledger#a1#1';
 export const REPLAY = 'events replay ledger a1 --reason wrong --yes';
@@ -8,8 +8,8 @@ export const REDRIVE = 'dlq redrive --queue outbox --all';
 export const PARK = 'events park ledger a1 --messages --reason wrong --yes';
 
 /** The consumer has parked the receipt of `a1`, which has the wrong address. */
-export async function aParkedReceipt(options: Parameters<typeof aMailer>[0] = {}) {
-  const m = await aMailer(options);
+export async function aParkedReceipt(options: Parameters<typeof aCorrectingMailer>[0] = {}) {
+  const m = await aCorrectingMailer(options);
   /** Deploys a handler that emits a receipt to each address. */
   function emitTo(...addresses: readonly string[]): void {
     const paid: Handler = async (_event, work) => {
@@ -35,7 +35,6 @@ export async function aParkedReceipt(options: Parameters<typeof aMailer>[0] = {}
       m.clock.advance(1000);
       await m.workAll();
     },
-    record: async () => (await m.stage.items('inbox')).find(({ id }) => id === 'ledger#a1')?.['emitted'],
     /** The message's status in each command and in the console. */
     async statuses(): Promise<readonly unknown[]> {
       const text = async (line: string) => (await m.run(line)).printed.join('\n');

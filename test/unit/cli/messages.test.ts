@@ -69,20 +69,6 @@ describe("events show lists an event's message", () => {
     expect((await run('events show evt_1')).printed).toMatch(new RegExp(`receipt: ${status} \\(${ID}\\)\\s+${why}`));
   });
 
-  it('as consumed before a replay, whose own message the consumer skips', async () => {
-    const { consume, run, clock, protocol } = await aReceipt();
-    await consume(async () => {});
-    expect((await run('events show evt_1')).printed).not.toContain('replay');
-
-    clock.advance(1000);
-    await run('inbox clear bazaar evt_1 --reason wrong --yes');
-    await protocol.process(anEvent(), async (_event, work) => work.emit('receipt', { to: 'cus_8' }));
-
-    expect((await run('events show evt_1')).printed).toMatch(
-      /receipt: consumed .*\s+It was consumed before the replay/,
-    );
-  });
-
   it('as pending while it is in the outbox table', async () => {
     const { run } = await aReceipt();
 

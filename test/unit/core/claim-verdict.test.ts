@@ -120,13 +120,12 @@ describe('a claim on an existing inbox row', () => {
     const noted = (isCurrent: boolean, changes: Partial<InboxRow> = {}) =>
       row({ status: 'parked', failedAt: T0, [note]: { at: T0, isCurrent, wasParked: true }, ...changes });
     const later = { sentAt: plus(T0, 60_000), isRedrive: false };
-    const ofResend = note === 'discard' ? 'take-over' : 'already-parked';
 
     it.each<[string, MessageInfo | undefined, string]>([
       ['a message that was received at that moment', { ...later, receivedAt: T0 }, 'already-parked'],
       ['a message without a time of receipt', later, 'already-parked'],
-      ['a message that was received afterwards', { ...later, receivedAt: plus(T0, 1) }, ofResend],
-      ['a new delivery', undefined, ofResend],
+      ['a message that was received afterwards', { ...later, receivedAt: plus(T0, 1) }, 'already-parked'],
+      ['a new delivery', undefined, 'already-parked'],
     ])('by %s gets the expected verdict', (_case, message, kind) => {
       expect(decideClaim(noted(true), 'mine', T0, message).kind).toBe(kind);
     });

@@ -1,6 +1,9 @@
 /** Follows "Send a message again". */
 import { expect, it } from 'vitest';
 import { aCreditShop, HANDLERS, OWED } from '../../support/docs/a-credit-shop.ts';
+import { commandWith } from '../../support/docs/pages.ts';
+
+const PAGE = 'docs/operations/stop-and-discard.md';
 
 async function aDiscardedReceipt(kind: (typeof HANDLERS)[number]) {
   const m = await aCreditShop(kind);
@@ -20,7 +23,7 @@ it.each(HANDLERS)('a repair sends a discarded receipt once, and keeps the balanc
 });
 
 it.each([
-  ['a handler that adds', { credits: 1000, receipts: 1 }],
+  ['a handler that adds', { credits: 1000 }],
   ['a ledger', { credits: 500 }],
 ] as const)('with %s, a replay instead leaves %j', async (kind, ada) => {
   const m = await aDiscardedReceipt(kind);
@@ -38,4 +41,18 @@ it('after the dedup window, the repair reports that it cannot send the receipt',
     code: 2,
     notes: expect.stringContaining('the inbox row has expired'),
   });
+});
+
+it('the listed events are exactly those whose messages a purged queue has lost', async () => {
+  const m = await aCreditShop('a handler that adds');
+  await m.buy('bob').then(m.settle);
+  await m.buy('ada').then(m.dispatch);
+  for (const { id } of m.queues.messages(m.urls.outbox)) m.queues.delete(m.urls.outbox, id);
+
+  const lost = await m.json(
+    commandWith(PAGE, '--message-status emitted').replaceAll(/npx oncehook | --stack \S+/g, ''),
+  );
+  for (const { eventId } of lost) await m.sendMessageAgain(eventId).then(m.settle);
+
+  expect(await m.accounts()).toEqual({ ada: OWED, bob: OWED });
 });

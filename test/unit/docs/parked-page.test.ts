@@ -520,39 +520,18 @@ describe('old and doubtful events', () => {
     return 200;
   });
 
-  for (const [way, command, emails] of [
-    ['a second receipt is harmless', '--process-expired', 3],
-    ['the credit is made by hand', 'discard', 2],
+  for (const [way, command, balance] of [
+    ['the reason still holds', 'discard', 100],
+    ['the discard was a mistake', 'redrive', 200],
   ] as const)
-    walk('MessagesForgotten', way, async (shop, read) => {
-      const paid: Handler = (event, work) => credit(event, work).then(() => mail('receipt')(event, work));
-      await sendTo({ on: { paid } })(shop);
-      await shop.passDays(13);
-      await shop.addByHand(-100);
-      await shop.oncehook('inbox', 'clear', 'ledger', 'evt_2', '--reason', 'the credit was deleted');
-      await shop.passDays(2);
-      await shop.resend('evt_2');
-      if (command === 'discard') await shop.addByHand(100);
-      await (await read())(command);
-      await payAgain(shop);
-      expect(shop.api.sent).toHaveLength(emails);
-      return 200;
-    });
-
-  for (const [way, paid, command] of [
-    ['the first credit stands', credit, 'discard'],
-    ['the first run skipped the payment', async () => {}, '--process-expired'],
-  ] as const)
-    walk('ReplayDiscarded', way, async (shop, read) => {
-      await sendTo({ on: { paid } })(shop);
-      await shop.deploy({ on: { paid: throwing(new Permanent('unknown plan')) } });
-      await shop.oncehook('events', 'replay', 'ledger', 'evt_2', '--reason', 'a mistake');
-      await shop.oncehook('dlq', 'discard', '--id', 'evt_2', '--reason', 'a mistake');
+    walk('Discarded operator', way, async (shop, read) => {
+      await sendTo({ on: { paid: throwing(new Permanent('unknown plan')) } })(shop);
+      await shop.oncehook('dlq', 'discard', '--id', 'evt_2', '--reason', 'fraud');
       await shop.deploy();
       await shop.resend('evt_2');
       await (await read())(command);
       await payAgain(shop);
-      return 200;
+      return balance;
     });
 
   walk('BeforeCutover', 'the old endpoint missed it', async (shop, read) => {
@@ -664,7 +643,7 @@ describe('steps', () => {
       await shop.wait(1);
       await (await read())(hasActed ? 'discard' : '--process-unconfirmed');
       await shop.resend('evt_2');
-      if (hasActed) await (await read())('discard');
+      if (hasActed) await (await readAdvice(shop, 'Discarded', []))('discard');
       await payAgain(shop);
       return -200;
     });
@@ -712,7 +691,7 @@ describe('steps', () => {
       if (hasActed) await shop.addByHand(-100);
       for (const command of hasActed ? ['discard'] : ['clear', 'redrive']) await follow(command);
       await shop.resend('evt_2');
-      if (hasActed) await (await read())('discard');
+      if (hasActed) await (await readAdvice(shop, 'Discarded', []))('discard');
       await shop.addByHand(5);
       await payAgain(shop);
       expect(payouts).toEqual(hasActed ? [100, 35] : [130, 5]);
@@ -772,7 +751,7 @@ describe('forwarded events', () => {
     await (await read())('discard');
     await shop.resend('evt_2');
     expect(await shop.balance()).toBe(100);
-    await (await read())('discard');
+    await (await readAdvice(shop, 'Discarded', []))('discard');
     await payAgain(shop);
     return 200;
   });
@@ -786,7 +765,7 @@ describe('forwarded events', () => {
     await (await read())('discard');
     await shop.resend('evt_2');
     expect(await shop.balance()).toBe(100);
-    await (await read())('discard');
+    await (await readAdvice(shop, 'Discarded', []))('discard');
     await payAgain(shop);
     return 200;
   });

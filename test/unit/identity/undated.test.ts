@@ -3,7 +3,7 @@ import { toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { aMailer, mail } from '../../support/history/a-mailer.ts';
-import { broken, DATED } from '../../support/history/a-shared-id.ts';
+import { DATED } from '../../support/history/a-shared-id.ts';
 import { applied, count, type Definition, oneSource, type Sent } from '../../support/releases/one-source.ts';
 
 const DONE: Sent = { body: { type: 'bot.done' } };
@@ -133,44 +133,16 @@ describe('an event without a time whose message the consumer has applied', () =>
     'inbox clear ledger e1',
   ];
 
-  it.each(COMMANDS)('sends no second email after %s within the dedup window', async (command) => {
-    const m = await onDay(13);
+  it.each(COMMANDS.flatMap((command) => [13, 15].map((day) => [command, day] as const)))(
+    'sends no second email after %s on day %i',
+    async (command, day) => {
+      const m = await onDay(day);
 
-    await m.run(`${command} --reason test --yes`);
-    await m.payAs('ann', 'e1').then(() => m.pass(2));
-
-    expect([m.api.sent.length, m.messageOutcomes.at(-1)?.kind]).toEqual([1, 'duplicate']);
-  });
-
-  it('needs --process-expired for the redrive of a replay that was parked until after the dedup window', async () => {
-    const m = await onDay(12);
-    const deploy = (paid: Handler) =>
-      m.deploySources(defineSources({ ledger: { provider: hmac(SHOP), on: { paid } } }));
-    deploy(broken);
-    await m.run('events replay ledger e1 --reason test --yes').then(() => m.pass(2));
-    await m.passDays(3);
-    deploy(mail('receipt'));
-    const redrive = async (flag: string) => {
-      const { code } = await m.run(`dlq redrive --all --yes${flag}`);
-      await m.pass(2);
-      return [code, m.api.sent.length];
-    };
-
-    expect([await redrive(''), await redrive(' --process-expired')]).toEqual([
-      [2, 1],
-      [0, 2],
-    ]);
-  });
-
-  it.each(COMMANDS)('needs --repeat-messages for %s after the dedup window', async (command) => {
-    const m = await onDay(15);
-    const run = async (flag: string) => {
-      const { notes, printed } = await m.run(`${command} --reason test --yes${flag}`);
+      await m.run(`${command} --reason test --yes`);
       await m.payAs('ann', 'e1').then(() => m.pass(2));
-      return { output: [notes, ...printed].join('\n'), sent: m.api.sent.length };
-    };
 
-    expect(await run('')).toEqual({ output: expect.stringContaining('--repeat-messages'), sent: 1 });
-    expect(await run(' --repeat-messages')).toMatchObject({ sent: 2 });
-  });
+      expect([m.api.sent.length, await m.json('events list')]).toMatchObject([1, [{ status: 'processed' }]]);
+      expect((await m.run('events show e1')).printed.join()).toContain('2 times');
+    },
+  );
 });

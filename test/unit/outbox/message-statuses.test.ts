@@ -1,27 +1,21 @@
-import { describe, expect, it } from 'vitest';
-import { aParkedReceipt, DISCARD, PARK } from '../../support/history/a-parked-receipt.ts';
+import { expect, it } from 'vitest';
+import { aParkedReceipt, DISCARD, PARK, REDRIVE } from '../../support/history/a-parked-receipt.ts';
 
-describe('a discarded message', () => {
-  it.each([
-    ['emitted', ['right']],
-    ['discarded', []],
-  ])('reads %s everywhere after a replay that emits %j', async (status, addresses) => {
-    const { run, replayTo, statuses, json, call } = await aParkedReceipt();
-    await run(DISCARD);
+it('a discarded message reads discarded everywhere, and cannot be parked', async () => {
+  const { run, statuses, json, call } = await aParkedReceipt();
+  const status = 'discarded';
 
-    await replayTo(...addresses);
+  await run(DISCARD);
 
-    expect(await statuses()).toEqual([status]);
-    expect(await json(`events list --message-status ${status}`)).toMatchObject([{ messages: [{ status }] }]);
-    expect(await call('events')).toMatchObject({ events: [{ messages: [{ status }] }] });
-    expect((await run(PARK)).notes).toContain(`${addresses.length} message`);
-  });
+  expect(await statuses()).toEqual([status]);
+  expect(await json(`events list --message-status ${status}`)).toMatchObject([{ messages: [{ status }] }]);
+  expect(await call('events')).toMatchObject({ events: [{ messages: [{ status }] }] });
+  expect((await run(PARK)).notes).toContain('0 messages');
 });
 
 it('a held message reads held in every text, and keeps its status in JSON', async () => {
-  const { run, replayTo, statuses, json } = await aParkedReceipt();
-  await run(DISCARD);
-  await replayTo('right');
+  const { run, statuses, json } = await aParkedReceipt();
+  await run(REDRIVE);
 
   await run(PARK);
 

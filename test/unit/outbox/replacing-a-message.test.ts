@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
 import { aConsumer, ID } from '../../support/flows/a-consumer.ts';
-import { aMailer } from '../../support/history/a-mailer.ts';
+import { aCorrectingMailer } from '../../support/history/a-mailer.ts';
 
 const REPLAY = 'events replay ledger a1 --reason wrong --yes';
 const DISCARD = 'dlq discard --queue outbox --all --reason wrong --yes';
 
 /** The receipt of `a1` has the wrong address. The consumer has rendered it, and then parked it. */
 async function aWrongReceipt() {
-  const m = await aMailer({ hasSteps: true });
+  const m = await aCorrectingMailer({ hasSteps: true });
   const emitTo = (to: string) =>
     m.release(to, { on: { paid: async (_event, work) => void work.emit('receipt', { to }) } });
   emitTo('wrong');

@@ -141,13 +141,14 @@ describe('after the rule has switched to a finer time', () => {
     expect(await h.state(finer)).toEqual({ titles: ['new'], parked: ['OrderTie'] });
   });
 
-  it('a resend does not let the discarded event of a tie win', async () => {
+  it('a resend and its plain redrive do not let the discarded event of a tie win', async () => {
     const h = await aCatalog();
     await h.send(h.current, edit('new', 900), edit('old', 100));
     await h.run('dlq discard --id old --reason current --yes');
     const finer = h.orderBy(TRIGGERED);
 
     await h.send(finer, edit('old', 100));
+    await finer.run('dlq redrive --id old --yes');
 
     expect(await h.state(finer)).toEqual({ titles: ['new'], parked: ['OrderTie'] });
   });

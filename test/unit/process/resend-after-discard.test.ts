@@ -1,41 +1,37 @@
 /** A discard withdraws an operator's decision to apply an event again, or to apply one that the inbox has forgotten. */
 import { expect, it } from 'vitest';
-import { Permanent } from '../../../lambda/oncehook.ts';
 import { shopPreset } from '../../support/flows/a-receiver.ts';
-import { mail } from '../../support/history/a-mailer.ts';
 import { aParkingShop } from '../../support/history/a-parking-shop.ts';
 import { broken } from '../../support/history/a-shared-id.ts';
 
 type Shop = Awaited<ReturnType<typeof aParkingShop>>;
 
 const discard = (shop: Shop) => shop.oncehook('dlq', 'discard', '--id', 'evt_1', '--reason', 'a mistake');
+const redrive = (shop: Shop) => shop.oncehook('dlq', 'redrive', '--id', 'evt_1');
 const force = (shop: Shop) => shop.oncehook('dlq', 'redrive', '--id', 'evt_1', '--process-expired');
 const stateOf = async (shop: Shop) => [await shop.balance(), (await shop.json('dlq list')).map(({ reason }) => reason)];
 
-it.each<[string, (shop: Shop) => Promise<unknown>]>([
-  ['a replay', (shop) => shop.oncehook('events', 'replay', 'ledger', 'evt_1', '--reason', 'test')],
-  ['--process-expired', (shop) => shop.resend('evt_1').then(() => force(shop))],
-])('a resend is not applied again after %s was discarded', async (_name, decide) => {
+it('the resend of an old event needs a new decision after its redrive with --process-expired was discarded', async () => {
   const shop = await aParkingShop();
   await shop.deploy();
   await shop.send('evt_1');
   await shop.passDays(15);
   await shop.deploy({ on: { paid: broken } });
-  await decide(shop);
+  await shop.resend('evt_1').then(() => force(shop));
   await discard(shop);
   await shop.deploy();
 
   await shop.resend('evt_1');
 
-  expect(await stateOf(shop)).toEqual([100, ['expired']]);
+  expect([(await redrive(shop)).code, await stateOf(shop)]).toEqual([2, [100, ['operator']]]);
 });
 
 it.each([
   [13, 'park', [100, []]],
-  [15, 'park', [0, ['expired']]],
-  [15, 'drop', [0, ['expired']]],
+  [15, 'park', [0, ['operator']]],
+  [15, 'drop', [0, ['operator']]],
 ] as const)(
-  'a discarded event that was never applied can be resent on day %i with %s',
+  'a discarded event that was never applied can be resent and redriven on day %i with %s',
   async (day, olderThanWindow, state) => {
     const shop = await aParkingShop();
     await shop.deploy({ on: { paid: broken } });
@@ -44,7 +40,7 @@ it.each([
     await shop.deploy({ olderThanWindow });
     await shop.passDays(day);
 
-    await shop.resend('evt_1');
+    await shop.resend('evt_1').then(() => redrive(shop));
     expect(await stateOf(shop)).toEqual(state);
     await force(shop);
 
@@ -58,7 +54,7 @@ it.each<[string, number, Parameters<Shop['deploy']>[0]]>([
   ['from a queued source', 2, { process: 'queued' }],
   ['without a time', 15, { provider: shopPreset({ id: '$.id' }) }],
   ["with olderThanWindow: 'process'", 15, { olderThanWindow: 'process' }],
-])('an applied event whose replay was discarded is parked if it is resent %s', async (_name, day, source) => {
+])('an applied event whose replay was discarded is a duplicate if it is resent %s', async (_name, day, source) => {
   const shop = await aParkingShop();
   await shop.deploy(source);
   await shop.send('evt_1');
@@ -69,28 +65,11 @@ it.each<[string, number, Parameters<Shop['deploy']>[0]]>([
   await shop.passDays(day);
 
   await shop.resend('evt_1');
-  await shop.oncehook('dlq', 'redrive', '--all');
-  expect([await shop.balance(), (await shop.oncehook('dlq', 'list')).output]).toEqual([
-    100,
-    expect.stringContaining('ReplayDiscarded'),
-  ]);
+  expect(await stateOf(shop)).toEqual([100, []]);
 
-  await force(shop);
+  const { output } = await shop.oncehook('events', 'replay', 'ledger', 'evt_1', '--reason', 'again');
+  expect(output).toMatch(/was applied.*inbox clear ledger evt_1.*resend/);
+  await shop.oncehook('inbox', 'clear', 'ledger', 'evt_1', '--reason', 'again');
+  await shop.resend('evt_1');
   expect(await stateOf(shop)).toEqual([200, []]);
-});
-
-it('a consumed message that was cleared and discarded is still sent by the next replay of its event', async () => {
-  const shop = await aParkingShop();
-  const replay = (reason: string) => shop.oncehook('events', 'replay', 'ledger', 'evt_1', '--reason', reason);
-  await shop.deploy({ on: { paid: mail('receipt') } });
-  await shop.send('evt_1');
-  await shop.oncehook('inbox', 'clear', 'outbox:', 'ledger#evt_1#1', '--reason', 'send it again');
-  shop.api.fail(() => new Permanent('400'));
-  await replay('first');
-  expect((await shop.oncehook('dlq', 'discard', '--id', 'ledger#evt_1#1', '--reason', 'wrong')).code).toBe(0);
-  shop.api.recover();
-
-  await replay('second');
-
-  expect(shop.api.sent).toHaveLength(2);
 });

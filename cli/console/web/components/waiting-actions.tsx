@@ -43,7 +43,7 @@ export const WaitingButtons = ({
   readonly onChoose: (action: Action) => void;
 }): VNode => <Buttons session={session} suffix="" onChoose={(kind) => onChoose({ kind, events: [event] })} />;
 
-/** The statuses of a message that needs no parking, unless a redrive or replay is waiting. */
+/** The statuses of a message that needs no parking, unless a redrive is waiting. */
 const SETTLED = ['consumed', 'parked', 'discarded'];
 
 /** Retry and Park for the unfinished messages of one event. */

@@ -77,9 +77,9 @@ describe('inbox clear', () => {
     expect(keys[0]).toBe(keys[1]);
   });
 
-  it('lets a delivery be applied even long after the dedup window, if its message may be repeated', async () => {
+  it('lets a delivery be applied even long after the dedup window', async () => {
     await scene.protocol.process(anEvent(), credit());
-    await scene.operate().run(...clear('--yes', '--repeat-messages'));
+    await scene.operate().run(...clear('--yes'));
     scene.clock.advance(days(400));
 
     expect(await scene.protocol.process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
@@ -112,7 +112,7 @@ describe('inbox clear', () => {
     expect(said).toContain(
       'The event was APPLIED at 2026-12-01T00:00:00.000Z. Its handler will run again, so its writes may be made again.',
     );
-    expect(said).toContain('Outbox message IDs stay the same');
+    expect(said).toContain('Its earlier messages are not sent again');
     expect(said).toContain('Every step of the handler runs again');
     expect(operator.printed).toEqual([
       'Cleared bazaar evt_1 (was processed).',

@@ -185,9 +185,12 @@ describe('a replay', () => {
     h.stage.intercept(undefined);
     await h.workAll(HISTORY_QUEUE);
 
+    expect(
+      (await h.recorded()).map((each: { writes: unknown }) => /\b490?\b/.exec(JSON.stringify(each.writes))?.[0]),
+    ).toEqual(['49', '490']);
     expect(await h.recorded()).toMatchObject([
-      { isCurrent: true, messages: [{ payload: '{"amount":49}' }] },
-      { isCurrent: false, messages: [{ payload: '{"amount":490}' }] },
+      { isCurrent: true, messages: [] },
+      { isCurrent: false, messages: [] },
     ]);
   });
 

@@ -63,7 +63,7 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     expect((await stack.row('e1')).lastRedrive).toBeUndefined();
   });
 
-  it("of a spare dead letter stops a resend's retries once its redrive has been discarded", async () => {
+  it('of a spare dead letter also ends a parked resend once its redrive has been discarded', async () => {
     const stack = await aParkedEvent({ isOff });
     await stack.run('dlq redrive --all');
     stack.putSpare();
@@ -75,11 +75,10 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     await stack.fail(['e1']);
     stack.route.error = undefined;
 
-    const { notes } = await stack.run(DISCARD);
+    await stack.run(DISCARD);
     await stack.drain();
 
     expect([await stack.applied(), stack.parked()]).toEqual([{}, []]);
-    expect(notes).toContain('The discard stops that too');
   });
 
   it('makes a later redrive skip a spare dead letter', async () => {
@@ -90,11 +89,14 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     expect(await stack.json('dlq redrive --id e1')).toMatchObject([{ kind: 'discarded' }]);
   });
 
-  it('does not stop a later delivery', async () => {
+  it('does not stop the redrive of a later delivery', async () => {
     const stack = await aParkedEvent({ isOff });
     await stack.run(DISCARD);
 
     await stack.resend();
+    await stack.drain();
+    expect(await stack.applied()).toEqual({});
+    await stack.run('dlq redrive --id e1');
     await stack.drain();
 
     expect(await stack.applied()).toEqual({ e1: 1 });

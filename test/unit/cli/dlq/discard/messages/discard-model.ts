@@ -7,10 +7,10 @@
  */
 import { type DurationMs, hours } from '../../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../../lambda/oncehook.ts';
-import { aMailer } from '../../../../../support/history/a-mailer.ts';
+import { aCorrectingMailer } from '../../../../../support/history/a-mailer.ts';
 
 export const PARKS = ['reject', 'outage', 'park and wait'] as const;
-export const COPIES = ['copy the first', 'copy the last', 'replay', 'correct'] as const;
+export const COPIES = ['copy the first', 'copy the last', 'correct'] as const;
 export const REDRIVES = ['redrive all', 'redrive one', 'redrive by reason'] as const;
 export const DISCARDS = [
   'discard by first reason',
@@ -31,7 +31,7 @@ export interface History {
   readonly actions: readonly Action[];
 }
 
-export type Mailer = Awaited<ReturnType<typeof aMailer>>;
+export type Mailer = Awaited<ReturnType<typeof aCorrectingMailer>>;
 type Copy = ReturnType<Mailer['queues']['messages']>[number];
 
 const ID = 'ledger#a1#1';
@@ -47,7 +47,7 @@ async function removeParkReasons({ stage }: Mailer): Promise<void> {
 
 /** Returns the rules that the history broke. @param plant Damages the system, to test the model. */
 export async function runHistory(history: History, plant?: (m: Mailer) => void): Promise<readonly string[]> {
-  const m = await aMailer(history);
+  const m = await aCorrectingMailer(history);
   const { api, clock, queues, urls } = m;
   let { isOld } = history;
   plant?.(m);
@@ -162,7 +162,6 @@ export async function runHistory(history: History, plant?: (m: Mailer) => void):
     'park and wait': () => park().then(() => consume(...UNTIL_EMPTY)),
     'copy the first': () => copy(emitted[0] as Copy),
     'copy the last': () => copy(last()),
-    replay: () => replay(addressOf(last())),
     correct: () => replay(`correction-${emitted.length}@example.com`),
     'redrive all': () => redrive('--all'),
     'redrive one': () => redrive('--all --max 1'),

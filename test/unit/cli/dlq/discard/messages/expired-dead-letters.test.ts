@@ -33,13 +33,10 @@ describe('a parked message whose dead letter has expired', () => {
     expect(await (await aLostReceipt(13)).json('dlq list --queue outbox')).toEqual([]);
   });
 
-  it.each([
-    ['a redrive', (m: Awaited<ReturnType<typeof aParkedReceipt>>) => m.run(REDRIVE)],
-    ['a replay', (m: Awaited<ReturnType<typeof aParkedReceipt>>) => m.replayTo('right')],
-  ])('is not listed while the copy of %s waits', async (_, send) => {
+  it('is not listed while its redrive waits', async () => {
     const m = await aParkedReceipt();
     m.clock.advance(days(13));
-    await send(m);
+    await m.run(REDRIVE);
     m.clock.advance(days(2));
     for (const { id } of m.queues.messages(CONFIG.outboxDlqUrl)) m.queues.delete(CONFIG.outboxDlqUrl, id);
 

@@ -61,7 +61,7 @@ it.each<[string, RegExp, (inbox: OperatorInbox) => Partial<OperatorInbox>]>([
     'ignores replays',
     /was lost/,
     ({ read }) => ({
-      read: (key) => read(key).then((found) => found && { ...found, row: { ...found.row, lastCommit: undefined } }),
+      read: (key) => read(key).then((found) => found && { ...found, row: { ...found.row, emissions: undefined } }),
     }),
   ],
 ])('the model rejects a discard that %s', async (_fault, violation, damage) => {

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { hours, Permanent } from '../../../../../../lambda/oncehook.ts';
 import { CONFIG } from '../../../../../support/config.ts';
-import { aMailer } from '../../../../../support/history/a-mailer.ts';
+import { aCorrectingMailer } from '../../../../../support/history/a-mailer.ts';
 import { aParkedReceipt, DISCARD, REPLAY } from './a-parked-receipt.ts';
 
 const RIGHT = 'right@example.com';
 
 /** An operator has parked a wrong receipt, and the consumer has parked the one that a replay corrected. */
 async function aParkedCorrection({ hasSteps = false, to = RIGHT } = {}) {
-  const m = await aMailer({ hasSteps });
+  const m = await aCorrectingMailer({ hasSteps });
   m.api.fail();
   await m.payAs('cus_a', 'a1');
   await m.consume();
@@ -95,7 +95,7 @@ it("an operator can still hold the correction's queued redrive", async () => {
 });
 
 it('keeps the correction if the wrong message was parked after it', async () => {
-  const m = await aMailer();
+  const m = await aCorrectingMailer();
   await m.payAs('cus_a', 'a1');
   await m.dispatch();
   const { id, body, attributes } = m.queues.messages(CONFIG.outboxQueueUrl)[0] ?? expect.fail();
@@ -145,7 +145,7 @@ it.each([
   ['is failing, and then parked by an operator', ['consume', 'park']],
   ['is queued, and then parked by an operator', ['park']],
 ])('a discard by reason ends only the wrong message while its correction %s', async (_state, steps) => {
-  const m = await aMailer({ hasSteps: steps.includes('park') });
+  const m = await aCorrectingMailer({ hasSteps: steps.includes('park') });
   m.api.fail(() => new Permanent('no such address'));
   await m.payAs('cus_a', 'a1');
   await m.dispatch();
