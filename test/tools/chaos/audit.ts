@@ -3,6 +3,8 @@
  * each committed message was consumed exactly once.
  */
 import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
+import { emittedId } from '../../../lambda/core/outbox/chain.ts';
+import { hasChain, PARENT_TOPIC } from './chains.ts';
 import { ALWAYS, type PlannedEvent } from './plan.ts';
 import type { Row, Totals } from './totals.ts';
 
@@ -17,7 +19,9 @@ export interface Audit {
   readonly lostEvents: number;
   /** Messages that were committed. Each committed event emits one. */
   readonly emitted: number;
-  /** Emitted messages that were consumed. */
+  /** Messages that a consumer committed. */
+  readonly children: number;
+  /** Emitted messages and children that were consumed. */
   readonly consumed: number;
   /** Receipts in excess of one per message. */
   readonly doubleConsumed: number;
@@ -42,6 +46,7 @@ export function audit(events: readonly PlannedEvent[], totals: Totals): Audit {
     parked: count('parked'),
     lostEvents: count('lost'),
     emitted: count('committed'),
+    children: messages.children,
     consumed: messages.consumed,
     doubleConsumed: messages.doubleConsumed,
     lostMessages: messages.lostMessages,
@@ -120,16 +125,19 @@ function byAccount(events: readonly PlannedEvent[], rows: readonly Row[]): reado
   }));
 }
 
-/** Checks that each committed event produced exactly one message, with the expected ID and body. */
+/** Checks that each committed event, and each consumed parent, produced exactly one message, with the expected ID and body. */
 function auditMessages(
   committed: readonly PlannedEvent[],
   { accounts, inbox, outbox, sent, unconsumed }: Totals,
-): Pick<Audit, 'consumed' | 'doubleConsumed' | 'lostMessages' | 'violations'> {
+): Pick<Audit, 'children' | 'consumed' | 'doubleConsumed' | 'lostMessages' | 'violations'> {
   const emitted = new Map(
     committed.map((event) => [outboxId(inboxKey(event.source, event.id), 1), event] satisfies [string, PlannedEvent]),
   );
   const states = statesOf(inbox);
   const isConsumed = (id: string): boolean => states.get(inboxKey(OUTBOX_SOURCE, inboxEventId(id))) === 'processed';
+  const parents = [...emitted].filter(([id]) => hasChain(id) && isConsumed(id));
+  for (const [eventId, event] of parents)
+    emitted.set(emittedId({ key: '', source: OUTBOX_SOURCE, eventId, types: [PARENT_TOPIC] }, 1), event);
   const ids = [...emitted.keys()];
   const lost = ids.filter((id) => !isConsumed(id) && !unconsumed.has(id));
   const violations = [
@@ -154,7 +162,7 @@ function auditMessages(
       violations.push(`account ${account}: ${receipts} receipts; expected ${events.length}`);
     }
   }
-  return { consumed: consumed.length, doubleConsumed, lostMessages: lost.length, violations };
+  return { children: parents.length, consumed: consumed.length, doubleConsumed, lostMessages: lost.length, violations };
 }
 
 /** Checks that each event used one idempotency key, and that a recorded step was not called again. */

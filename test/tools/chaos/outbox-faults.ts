@@ -6,6 +6,7 @@ import { inboxKey, OUTBOX_SOURCE, outboxId } from '../../../lambda/core/inbox/in
 import type { Call, Fault, FaultSource } from '../../../packages/local/gateway/faults/fault.ts';
 import type { MappingMoment } from '../../../packages/local/mappings/mapping-faults.ts';
 import type { Chance } from '../../support/chance.ts';
+import { hasChain } from './chains.ts';
 import { createDeck } from './deck.ts';
 import { entriesOf, keyOf, momentOf } from './moment.ts';
 import type { PlannedEvent } from './plan.ts';
@@ -37,7 +38,7 @@ const REMOVES: readonly RemoveCard[] = [
   ...Array.from({ length: 57 }, () => 'none' as const),
 ];
 
-/** The consumer is killed, before or after its commit, for one in this many events. */
+/** The consumer is killed, before or after its commit, for one in this many events. Chains have their own kills. */
 const CONSUMER_KILLED_EVERY = 25;
 
 const REPEATED_BATCHES = 0.1;
@@ -52,7 +53,9 @@ const DELETES_THAT_MAY_FAIL = 100;
 export function createOutboxFaults(events: readonly PlannedEvent[], chance: Chance): OutboxFaults {
   const nextSend = createDeck(chance, 'sends', SENDS);
   const nextRemove = createDeck(chance, 'removes', REMOVES);
-  const messages = events.map(({ source, id }) => inboxKey(OUTBOX_SOURCE, outboxId(inboxKey(source, id), 1)));
+  const messages = events
+    .filter(({ id }) => !hasChain(id))
+    .map(({ source, id }) => inboxKey(OUTBOX_SOURCE, outboxId(inboxKey(source, id), 1)));
   const killed = new Map(
     chance
       .shuffle(messages, 'consumers')

@@ -1,4 +1,5 @@
 import type { Chance } from '../../support/chance.ts';
+import { withChain } from './chains.ts';
 import { CRASH_ROWS, type CrashRow, NEEDS_FAILURE, NEEDS_INLINE, NEEDS_STEP } from './crash-rows.ts';
 import { withFailingConsumer } from './failing-consumer.ts';
 
@@ -44,6 +45,12 @@ export interface Size {
   /** Events whose message the consumer fails at the first attempt. */
   readonly failingConsumers: number;
   /**
+   * Events whose message has a child. They include those whose consumer fails.
+   *
+   * @default 0
+   */
+  readonly chains?: number;
+  /**
    * Events that Stripe drops, and sends only when asked to resend them.
    *
    * @default 0
@@ -65,6 +72,7 @@ export const fullSize = (events: number): Size => ({
   hopeless: 10,
   refused: 8,
   failingConsumers: 18,
+  chains: 40,
   dropped: Math.ceil(events / 20),
 });
 
@@ -87,9 +95,7 @@ export function planRun(chance: Chance, size: Size, mark = ''): Plan {
     faults.map((_, n) => n),
     'fates',
   );
-  const planned = order.map((fault, n) =>
-    planEvent(chance, { n, mark, consumerFails: n < size.failingConsumers }, faults[fault] ?? {}),
-  );
+  const planned = order.map((fault, n) => planEvent(chance, { n, mark, size }, faults[fault] ?? {}));
   const deliveries = planned
     .flatMap(({ event, isSlow }) => Array.from({ length: event.copies }, () => ({ event, isSlow })))
     // Schedule slow events early, so that they do not delay the end of the run.
@@ -122,12 +128,14 @@ function plannedFaultsOf(size: Size): readonly PlannedFault[] {
 
 function planEvent(
   chance: Chance,
-  { n, mark, consumerFails }: { readonly n: number; readonly mark: string; readonly consumerFails: boolean },
+  { n, mark, size }: { readonly n: number; readonly mark: string; readonly size: Size },
   fault: PlannedFault,
 ): { readonly event: PlannedEvent; readonly isSlow: boolean } {
   const { crash, zombie = false, hopeless = false, refused = false, dropped = false } = fault;
   const source = sourceOf(n, fault);
-  const id = `${ID_PREFIXES[source]}_${mark}${String(n).padStart(5, '0')}`;
+  const [consumerFails, isChain] = [n < size.failingConsumers, n < (size.chains ?? 0)];
+  const plainId = `${ID_PREFIXES[source]}_${mark}${String(n).padStart(5, '0')}`;
+  const id = isChain ? withChain(plainId) : plainId;
   const copies = chance.between(1, hopeless || refused ? MAX_SLOW_DELIVERIES : MAX_DELIVERIES, 'copies', n);
   const event: PlannedEvent = {
     source,
@@ -144,7 +152,7 @@ function planEvent(
   };
   // A crash makes a queued event slow, because the killed worker's message stays hidden for six times the function
   // timeout.
-  return { event, isSlow: hopeless || consumerFails || (source === 'github' && crash !== undefined) };
+  return { event, isSlow: hopeless || consumerFails || isChain || (source === 'github' && crash !== undefined) };
 }
 
 function sourceOf(n: number, { crash, refused = false, dropped = false }: PlannedFault): DemoSource {

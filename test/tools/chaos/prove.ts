@@ -6,6 +6,7 @@ import { OUTCOME_HEADER } from '../../../lambda/contract.ts';
 import { createChance } from '../../support/chance.ts';
 import { audit, stepKey } from './audit.ts';
 import { createBlackouts } from './blackout.ts';
+import { CHAIN_CRASHES, type ChainFaults, createChainFaults } from './chains.ts';
 import { createClients } from './clients.ts';
 import { countConsumerDuplicates } from './consumer-duplicates.ts';
 import { CRASH_ROWS } from './crash-rows.ts';
@@ -96,6 +97,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
   const chance = createChance(seed);
   const plan = planRun(chance, size);
   const outbox = createOutboxFaults(plan.events, chance);
+  const chains = createChainFaults();
   const sent = noteSentMessages();
   onStage(
     `seed ${seed}: ${size.events} events, ${plan.deliveries.length} deliveries${without.length === 0 ? '' : `, without ${without.join(', ')}`}`,
@@ -130,6 +132,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     const historyTable = aws.tables['event-history'] ?? '';
     const historyOutages = aws.gateway.faults.use(createHistoryOutages(historyTable));
     aws.gateway.faults.use(chaos.source);
+    aws.gateway.faults.use(chains.source);
     aws.gateway.faults.use(outbox.source);
     const { injected: mappingFaults } = aws.mappings.faults.use(outbox.troubles);
     const consumerDuplicates = countConsumerDuplicates(aws.logs);
@@ -178,6 +181,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
       seconds: (Date.now() - begun) / 1000,
       tally,
       crashes: chaos.crashes,
+      chainCrashes: chains.killedAt,
       killed: killsByFunction(aws.gateway.faults.killed, chaos),
       zombies: chaos.zombies(),
       refusals: chaos.refusals(),
@@ -191,7 +195,10 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
       audit: audit(plan.events, totals),
       history: await auditHistory(clients, historyTable, tally.acknowledgedEvents, totals),
       historyFaults: historyOutages.injected.throttle + historyOutages.injected.cut,
-      shortcomings: shortcomingsOf(options, chaos, sent, consumerDuplicates(), isDrained, blackouts.begun()),
+      shortcomings: [
+        ...shortcomingsOf(options, chaos, sent, consumerDuplicates(), isDrained, blackouts.begun()),
+        ...missedChainCrashes(options, chains),
+      ],
     };
   } finally {
     ended?.();
@@ -239,3 +246,12 @@ function shortcomingsOf(
     ...(outage === undefined || (by.get('sweep') ?? 0) > 0 ? [] : ['the sweep sent nothing during the stream outage']),
   ];
 }
+
+/** A run with fewer chains than crash points cannot reach them all. */
+const missedChainCrashes = (
+  { size: { chains = 0 }, leastCrashes }: ProofOptions,
+  { killedAt }: ChainFaults,
+): readonly string[] =>
+  leastCrashes === 0 || chains < CHAIN_CRASHES.length
+    ? []
+    : CHAIN_CRASHES.flatMap(({ name }) => (killedAt.has(name) ? [] : `the consumer was never killed ${name}`));

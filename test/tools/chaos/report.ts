@@ -1,6 +1,7 @@
 import type { FaultCounts } from '../../../packages/local/gateway/faults/fault.ts';
 import type { MappingFaultCounts } from '../../../packages/local/mappings/mapping-faults.ts';
 import type { Audit } from './audit.ts';
+import { CHAIN_CRASHES } from './chains.ts';
 import { CRASH_ROWS, type CrashRow } from './crash-rows.ts';
 import type { Tally } from './deliver.ts';
 import type { HistoryAudit } from './history.ts';
@@ -36,6 +37,8 @@ export interface Run {
   readonly tally: Tally;
   /** Planned kills, by crash point. */
   readonly crashes: ReadonlyMap<CrashRow, number>;
+  /** The points of a chain at which the consumer was killed. */
+  readonly chainCrashes: ReadonlySet<string>;
   /** All kills, by function. */
   readonly killed: ReadonlyMap<string, number>;
   readonly zombies: number;
@@ -87,7 +90,7 @@ export function summarise({
     lostCredits: audit.lostCredits,
     parked: audit.parked,
     lostEvents: audit.lostEvents,
-    emitted: audit.emitted,
+    emitted: audit.emitted + audit.children,
     consumed: audit.consumed,
     consumerDuplicates,
     doubleConsumed: audit.doubleConsumed,
@@ -113,6 +116,10 @@ export function printRun(run: Run, say: (line: string) => void): void {
     'Processes killed, by crash point',
     CRASH_ROWS.map((row) => [row, run.crashes.get(row) ?? 0] as const),
   );
+  table(
+    'Consumers killed in a chain',
+    CHAIN_CRASHES.map(({ name }) => [name, Number(run.chainCrashes.has(name))] as const),
+  );
   table('Processes killed, by function', [...run.killed].toSorted());
   table('Other faults', [
     ...Object.entries(run.injected).filter(([kind]) => !kind.startsWith('kill') && kind !== 'empty'),
@@ -136,6 +143,7 @@ export function printRun(run: Run, say: (line: string) => void): void {
   ]);
   table('Messages', [
     ['emitted, one with each commit', audit.emitted],
+    ['emitted by the consumer', audit.children],
     ...[...run.sentBy].toSorted().map(([name, count]) => [`sent to the outbox queue by ${name}`, count] as const),
     ['consumed', audit.consumed],
     ['duplicates that the consumer recognised', run.consumerDuplicates],

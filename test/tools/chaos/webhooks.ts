@@ -1,7 +1,7 @@
 /**
  * The proof run's sources and consumer. They wrap the test application's handlers, so that each fails as many attempts as the
  * event specifies, and one also calls an external API in a step. The consumer fails its first attempt, after requesting
- * its writes, if the message ID is marked.
+ * its writes, if the message ID is marked. Another mark makes the message start a chain.
  */
 
 import {
@@ -19,6 +19,7 @@ import {
   creditInvoice,
   type SlipCredited,
 } from '../../support/app/lambda/handlers.ts';
+import { CHILD_TOPIC, hasChain, PARENT_TOPIC } from './chains.ts';
 import { hasFailingConsumer } from './failing-consumer.ts';
 
 /** The fields that the proof run adds to every body. */
@@ -58,6 +59,10 @@ export const sources = defineSources({
 });
 
 export const consumer = onceConsumer<{ readonly account: string }>(async (message, work) => {
+  if (hasChain(message.id)) {
+    const payload = await work.step('copy', async () => message.payload);
+    if (message.topic === PARENT_TOPIC) work.emit(CHILD_TOPIC, payload);
+  }
   const result = await countReceipt(message, work);
   if (hasFailingConsumer(message.id) && work.attempt === 1) throw new Error('the first attempt fails, as planned');
   return result;

@@ -46,6 +46,7 @@ describe('the audit of a fault-injection run', () => {
       parked: 1,
       lostEvents: 0,
       emitted: 2,
+      children: 0,
       consumed: 2,
       doubleConsumed: 0,
       lostMessages: 0,
@@ -106,6 +107,27 @@ describe('the audit of a fault-injection run', () => {
 
     expect(found.violations).toHaveLength(1);
     expect(found).toMatchObject(expected);
+  });
+
+  it.each([
+    ['applied once', 'processed', 2, { consumed: 2, violations: [] }],
+    ['applied twice', 'processed', 3, { doubleConsumed: 1 }],
+    ['lost', 'claimed', 1, { lostMessages: 1 }],
+  ])('recognizes a child that was %s', (_case, status, receipts, expected) => {
+    const [parent, child] = ['stripe#evt-chain#1', 'stripe#evt-chain#1.b8912b-1'];
+    const found = audit([event('evt-chain', 5)], {
+      ...right,
+      accounts: [{ ...account, balance: 5, entries: 1, receipts }],
+      inbox: [
+        { id: 'stripe#evt-chain', status: 'processed' },
+        { id: `outbox:#${parent}`, status: 'processed' },
+        { id: `outbox:#${child}`, status },
+      ],
+      parked: new Map(),
+      sent: new Map([parent, child].map((id) => [id, bodyOf(5)])),
+    });
+
+    expect(found).toMatchObject({ children: 1, ...expected });
   });
 
   it('reports a step that ran again after it was recorded, but not repeats before that', () => {
