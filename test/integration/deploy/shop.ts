@@ -43,10 +43,13 @@ const sync: Handler<{ readonly id: string }> = async ({ body }, work) => {
   for (let n = 0; n < 3; n += 1) work.emit('order.changed', { order: body.id });
 };
 
+const pack: Handler<{ readonly id: string }> = async ({ body }, work) =>
+  work.emit('label.requested', { order: body.id });
+
 export const shop = {
   provider: stripe({ mode: 'test' }),
   retryFor: hours(20),
-  on: { 'order.paid': counting('paid'), 'order.shipped': ship, 'order.changed': sync },
+  on: { 'order.paid': counting('paid'), 'order.shipped': ship, 'order.changed': sync, 'order.packed': pack },
   repairs: { fix: { 'order.paid': counting('fixed') }, undo: { 'order.paid': counting('undone') } },
 };
 
@@ -81,4 +84,9 @@ const copy: MessageRule<{ order: string }> = {
   },
 };
 
-export const consumer = onceConsumer({ 'receipt.requested': mail, 'order.changed': copy }, { retryFor: hours(20) });
+const label: MessageHandler<{ order: string }> = async ({ payload }, work) => work.emit('receipt.requested', payload);
+
+export const consumer = onceConsumer(
+  { 'label.requested': label, 'receipt.requested': mail, 'order.changed': copy },
+  { retryFor: hours(20) },
+);

@@ -11,6 +11,7 @@ export const CHECKS = [
   'timed-out handler',
   'hanging handler',
   'consumer',
+  'chain',
   'publish',
   'tenant',
   'TTL',

@@ -10,7 +10,7 @@ export interface TestEvent extends Credit {
   /** In Unix seconds. The inbox row of an event without a time would never expire. */
   readonly created: number;
   /** Selects the handler. */
-  readonly type: 'credit' | 'kill' | 'timeout' | 'hang' | 'park' | 'emit' | 'publish';
+  readonly type: 'credit' | 'kill' | 'timeout' | 'hang' | 'park' | 'emit' | 'chain' | 'publish';
   /** The signature then covers the compressed bytes. */
   readonly isGzipped?: boolean;
 }

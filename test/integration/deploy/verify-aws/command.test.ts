@@ -68,7 +68,7 @@ describe('in a bootstrapped account', () => {
     expect(output).toMatch(
       /transaction conflicts: Of 50 .* [1-9]\d* committed .* Of 10 .* [1-9]\d* committed .* An emulator's result proves nothing/,
     );
-    expect(checksThat('pass')).toHaveLength(24);
+    expect(checksThat('pass')).toHaveLength(25);
     expect(readFileSync(report, 'utf8')).toMatch(/^# Oncehook \S+ on MiniStack, not on AWS\n/);
     expect(readFileSync(report, 'utf8')).not.toMatch(/111122223333|arn:|whsec_|:\/\/|## Errors/);
     expect(await inventory(place.environment)).toEqual(before);

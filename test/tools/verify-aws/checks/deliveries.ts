@@ -58,6 +58,14 @@ export async function checkConsumer({ url, accept, expectBalance }: Receiver): P
   return 'A queued event that was delivered twice emitted a message, which was applied once.';
 }
 
+/** The consumer's commit writes its child to the outbox table, which needs a permission of its own. */
+export async function checkChain({ url, accept, expectBalance }: Receiver): Promise<string> {
+  const event = newEvent('chain', 'chained');
+  await accept(url('queued'), event);
+  await expectBalance(event.account, 2 * event.amount);
+  return 'A consumer emitted a message of its own, and both messages were applied once.';
+}
+
 /** The message's row shows that the consumer has received it, so an unchanged balance is not merely a slow queue. */
 export async function checkPausedTopic({
   project,

@@ -58,6 +58,10 @@ const emit: Handler<Credit> = async ({ body: { account, amount } }, work) => {
   work.emit('credit', { account, amount });
 };
 
+const startChain: Handler<Credit> = async ({ body: { account, amount } }, work) => {
+  work.emit('relay', { account, amount });
+};
+
 const findTenant: FindTenant = async (name, { get }) => {
   const tenant = await get({ TableName: tables.accounts, Key: { id: `tenant:${name}` } });
   return tenant && { id: name, secrets: [tenant['secret']] };
@@ -80,7 +84,7 @@ export const sources = defineSources({
       publish: publish(['bus', 'queue']),
     },
   },
-  queued: { provider, process: 'queued', on: { credit, emit } },
+  queued: { provider, process: 'queued', on: { credit, emit, chain: startChain } },
   // Gets only a wrong signature, which is the situation that the alarm `WrongSignature` looks for.
   forged: { provider, on: { credit } },
   shops: { provider, findTenant, on: { credit: creditTenant } },
@@ -88,4 +92,9 @@ export const sources = defineSources({
 
 const consume: MessageHandler<Credit> = async ({ payload }, work) => add(work, payload);
 
-export const consumer = onceConsumer({ credit: consume });
+const relay: MessageHandler<Credit> = async ({ payload }, work) => {
+  add(work, payload);
+  work.emit('credit', { ...payload });
+};
+
+export const consumer = onceConsumer({ credit: consume, relay });
