@@ -61,6 +61,32 @@ it('a child is sent only by the attempt that commits', async () => {
   expect(c.runs.map(({ topic }) => topic)).toEqual(['receipt', 'receipt', 'mail']);
 });
 
+it("a child has its parent's tenant, but not its group", async () => {
+  const seen: unknown[] = [];
+  const c = await aChain(async ({ topic, tenant, group }, work) => {
+    seen.push([tenant, group]);
+    if (topic === 'receipt') work.emit('mail', {});
+  });
+  c.queues.put(c.urls.outbox, '{}', { id: 'shop/acme#1001#1', topic: 'receipt', group: 'ann' });
+
+  await c.pass(2);
+
+  expect(seen).toEqual([
+    ['acme', 'ann'],
+    ['acme', undefined],
+  ]);
+});
+
+it("an event's replay sends no message of its chain again", async () => {
+  const c = await aChain(async ({ topic }, work) => (topic === 'receipt' ? work.emit('mail', {}) : undefined));
+  await c.start();
+
+  expect((await c.run('events replay ledger e1 --reason wrong --yes')).code).toBe(0);
+  await c.pass(3);
+
+  expect(c.runs.map(({ topic }) => topic)).toEqual(['receipt', 'mail']);
+});
+
 describe('a loop', () => {
   it('parks the message that closes it, even if the error is caught and rejected-work is ignored', async () => {
     const c = await aChain(

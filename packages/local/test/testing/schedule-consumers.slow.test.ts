@@ -127,3 +127,44 @@ describe.each([false, true])('with outboxFifo %j', (outboxFifo) => {
     expect(seen).toEqual([expected, expected, expected, expected]);
   });
 });
+
+describe('a chain', () => {
+  /** Ships unless a lookup finds the shipment. `emits` decides about the email. */
+  function shipping(emits: (isCreated: boolean) => boolean): Program {
+    const api = viaMockedFetch();
+    const ship: MessageHandler = async (_message, work) => {
+      const isCreated = (await api('/shipments')) === '';
+      if (isCreated) await api('/shipments', 's1');
+      if (emits(isCreated)) work.emit('mail', {});
+    };
+    const mail: MessageHandler = async ({ id }, work) => work.write({ Put: { TableName: 'items', Item: { id } } });
+    return {
+      rule: { handle: async (_event, work) => work.emit('ship', {}) },
+      consumer: onceConsumer({ ship, mail }),
+      check: (receiver) => receiver.items('items').length === 1 && receiver.parked.length === 0,
+    };
+  }
+
+  it('sends its child once in every schedule', async () => {
+    expect(await schedulesOf({ ...shipping(() => true), calls: 'fail' })).toEqual(ALL_PASSED);
+  });
+
+  it('fails if only the attempt that made the call emits', async () => {
+    await expect(schedulesOf(shipping((isCreated) => isCreated))).rejects.toThrow(/#1 gets a 504 after its call/);
+  });
+
+  it("crashes the child's consumer too", async () => {
+    const api = viaMockedFetch();
+    const run = schedulesOf({
+      rule: { handle: async (_event, work) => work.emit('ship', {}) },
+      consumer: onceConsumer({
+        ship: async (_message, work) => work.emit('mail', {}),
+        mail: async () => void (await api('/mails', 'sent')),
+      }),
+      calls: 'ignore',
+      check: () => entriesOf('/mails').length === 1,
+    });
+
+    await expect(run).rejects.toThrow(/The consumer of .*#1\.e5d5b9-1 crashes/);
+  });
+});
