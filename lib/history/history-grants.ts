@@ -2,13 +2,14 @@ import type { ITable } from 'aws-cdk-lib/aws-dynamodb';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
-import { HISTORY } from '../../lambda/contract.ts';
+import { HISTORY, INBOX } from '../../lambda/contract.ts';
 import { allow } from '../resources/grants.ts';
 
 export const HISTORY_INDEXES: readonly string[] = [HISTORY.timeIndex, HISTORY.bodyIndex, ...HISTORY.tagIndexes];
 
 export interface HistoryResources {
   readonly table: ITable;
+  readonly inbox: ITable;
   readonly bucket: IBucket;
   readonly queue: IQueue;
   readonly bodies: IBucket;
@@ -21,6 +22,7 @@ type Grantee = 'receive' | 'work' | 'reconcile' | 'operator' | 'payloads';
 /** The permissions that event history adds. Each grantee can already use the tables' KMS key. */
 export function historyGrants({
   table,
+  inbox,
   bucket,
   queue,
   bodies,
@@ -44,6 +46,8 @@ export function historyGrants({
     work: [
       allow([...record, 'dynamodb:DeleteItem'], table.tableArn),
       query([HISTORY.timeIndex, HISTORY.bodyIndex]),
+      // The cleanup keeps the records of events with unfinished messages. This index contains only keys.
+      allow(['dynamodb:Query'], `${inbox.tableArn}/index/${INBOX.attentionIndex}`),
       allow(['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       onBodies('s3:PutObject'),
       // The cleanup parks the events that only history has. Without `s3:ListBucket`, S3 would also report a missing body

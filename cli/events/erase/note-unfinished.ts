@@ -11,6 +11,7 @@ import { findMessagesOf, shownStatusOfMessage } from '../../records/unfinished-m
 import { preview } from '../../toolkit/bulk.ts';
 import { findPossiblyBackfilled } from '../backfill/backfill.ts';
 import { readForNote } from '../waiting/select-messages.ts';
+import type { Selection } from './find-unfinished.ts';
 
 export const UNFINISHED: readonly EventStatus[] = ['queued', 'claimed', 'failed', 'parked'];
 
@@ -22,7 +23,7 @@ export const UNFINISHED: readonly EventStatus[] = ['queued', 'claimed', 'failed'
 export async function noteUnfinished(
   services: HistoryServices,
   events: readonly KnownEvent[],
-  whole: SourceFilter | undefined,
+  { whole, scanned }: Pick<Selection, 'whole' | 'scanned'>,
   terminal: Terminal,
 ): Promise<ReadonlySet<string>> {
   const line = (status: string, name: string): string => printable(`  ${status.padEnd(8)}  ${name}`);
@@ -44,7 +45,7 @@ export async function noteUnfinished(
     preview(terminal, cleared, (event) => line(event.status, nameOf(event)));
   }
 
-  const messages = await readForNote(services, () => findMessagesOf(services, events, whole), terminal);
+  const messages = await readForNote(services, () => findMessagesOf(services, events, whole, scanned), terminal);
   if (messages.length > 0)
     terminal.note(`Unfinished: ${plural(messages.length, 'outbox message')}. Erasing does not stop a message.`);
   preview(terminal, messages, (each) => line(shownStatusOfMessage(each), `${shellWord(each.id)} (${each.topic})`));

@@ -1,4 +1,5 @@
 import { type DynamoDBClient, QueryCommand, type QueryCommandInput } from '@aws-sdk/client-dynamodb';
+import { INBOX } from '../../contract.ts';
 import type { WireItem } from './wire-item.ts';
 
 /**
@@ -28,3 +29,23 @@ export async function queryItems(
   } while (next !== undefined && items.length < limit);
   return { items, next };
 }
+
+/** Queries one partition of the inbox's attention index, such as `failed#3`. */
+export const queryAttention = (
+  client: Pick<DynamoDBClient, 'send'>,
+  table: string,
+  partition: string,
+  limit: number,
+  start?: WireItem,
+): ReturnType<typeof queryItems> =>
+  queryItems(
+    client,
+    {
+      TableName: table,
+      IndexName: INBOX.attentionIndex,
+      KeyConditionExpression: `${INBOX.attentionAttribute} = :attention`,
+      ExpressionAttributeValues: { ':attention': { S: partition } },
+    },
+    limit,
+    start,
+  );

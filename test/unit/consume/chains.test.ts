@@ -45,7 +45,7 @@ it.each([
 
   const [parent = expect.fail(), ...children] = c.runs;
   const { row } = (await (await c.deployment.inbox()).read(consumerKey(parent.id))) ?? expect.fail();
-  expect(emittedBy(row, parent.id)).toEqual(children.toSorted((a, b) => a.id.localeCompare(b.id)));
+  expect(emittedBy(row)).toEqual(children.toSorted((a, b) => a.id.localeCompare(b.id)));
   expect(children.map(({ id }) => eventOfMessage(id))).toEqual(Array(3).fill(`ledger#${eventId}`));
 });
 

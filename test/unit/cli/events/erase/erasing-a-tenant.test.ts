@@ -118,7 +118,7 @@ describe('events erase --tenant', () => {
 
     const { notes } = await h.run(`${ERASE} --yes`);
 
-    expect(notes).toMatch(/Nothing matches this tenant\.\n0 events to erase/);
+    expect(notes).toMatch(/Nothing matches this tenant\..*\n0 events to erase/s);
     expect(notes).not.toContain('acme2');
   });
 });

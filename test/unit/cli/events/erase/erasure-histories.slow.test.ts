@@ -4,6 +4,7 @@ import { hours } from '../../../../../lambda/core/time.ts';
 import { hmac, Permanent } from '../../../../../lambda/oncehook.ts';
 import { SHOP } from '../../../../support/flows/a-receiver.ts';
 import { ANN, anUntaggedMailer, ERASE_ANN, LEAKING } from '../../../../support/history/a-buyer.ts';
+import { aShippingChain, STAGES } from '../../../../support/history/a-shipping-chain.ts';
 import { seededRandom } from '../../../../support/simulated-time.ts';
 
 const SEEDS = Array.from({ length: 16 }, (_, n) => n + 1);
@@ -214,5 +215,62 @@ it.each(Array.from({ length: 40 }, (_, n) => n + 1))(
       [],
     );
     expect([await erase(CY, ' --whole-batch'), await erase(ANN, ' --whole-batch')]).toEqual([0, 0]);
+  },
+);
+
+it.each(Array.from({ length: 30 }, (_, n) => n + 1))(
+  'seed %i of chains over several weeks leaves nothing after exit code 0, and stops no other chain',
+  async (seed) => {
+    const random = seededRandom(seed * 104_729);
+    const pick = <T>(...choices: readonly [T, ...T[]]): T =>
+      choices[Math.floor(random() * choices.length)] ?? choices[0];
+    const m = await aShippingChain();
+    const BOB = 'bob@example.com';
+    const padding = pick('', 'x'.repeat(245));
+    const ofBob: string[] = [];
+    let ids = 0;
+    async function buy(): Promise<void> {
+      const [id, email] = [`e${++ids}${padding}`, pick(ANN, BOB)];
+      if (email === BOB) ofBob.push(id);
+      await m.buy(id, 'paid', email);
+    }
+    const redrive = () => m.run('dlq redrive --queue outbox --all --process-expired --process-unconfirmed --yes');
+    const traffic = () =>
+      pick<() => unknown>(
+        () => m.pass(1),
+        () => m.pass(1),
+        () => m.api.down.set(pick(...STAGES), pick('down', 'broken')),
+        () => m.api.down.clear(),
+      )();
+    /** Without a running consumer, a message would wait in a backlog, for which history keeps no tags. */
+    const wait = () => m.pass(3).then(() => m.wait(pick(8, 12)));
+    m.api.down.set(pick(...STAGES), 'broken');
+    for (let n = 0; n < 24; n += 1) await pick<() => unknown>(buy, buy, traffic, traffic, traffic, redrive, wait)();
+
+    // The consumer also runs before some of the command's requests.
+    let isBusy = false;
+    async function interleave(): Promise<void> {
+      isBusy = true;
+      await Promise.resolve().then(m.consume);
+      isBusy = false;
+    }
+    m.stage.intercept(({ name }) =>
+      !isBusy && /^(Update|Get)Item/.test(name) && random() < 0.1 ? { wait: interleave() } : undefined,
+    );
+    const { code, notes } = await m.run(`events erase --tag ${ANN} --complete --reason x --yes`);
+    m.stage.intercept(() => undefined);
+    const before = m.api.calls.length;
+    m.api.down.clear();
+    for (const _stage of STAGES)
+      for (const topic of STAGES) {
+        m.clock.advance(hours(2));
+        await m.pass(1);
+        await m.run(`dlq redrive --queue outbox --type ${topic} --process-expired --process-unconfirmed --yes`);
+      }
+    await m.pass(3);
+
+    const later = m.api.calls.slice(before).filter((call) => call.includes(ANN));
+    expect([code, await m.placesOf(ANN), later], notes).toEqual([0, [], []]);
+    expect(m.api.calls.filter((call) => call === `survey ${BOB}`)).toHaveLength(ofBob.length);
   },
 );

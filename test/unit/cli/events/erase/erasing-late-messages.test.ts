@@ -1,0 +1,168 @@
+/** A message's row can outlast its event's row, and its event's retention in history. */
+import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
+import { describe, expect, it } from 'vitest';
+import { TABLES } from '../../../../support/config.ts';
+import { ANN } from '../../../../support/history/a-buyer.ts';
+import { aShippingChain } from '../../../../support/history/a-shipping-chain.ts';
+
+const BOB = 'bob@example.com';
+const LONG = 'x'.repeat(250);
+const erase = (selection: string): string => `events erase ${selection} --complete --reason request --yes`;
+const REDRIVE = 'dlq redrive --queue outbox --all --process-expired --yes';
+
+/** The receipts of Ann and Bob have been parked for this long. The inbox keeps an event for 14 days, and history for 30. */
+async function parkedFor(days: number, id = 'a') {
+  const m = await aShippingChain();
+  m.api.down.set('receipt', 'broken');
+  await m.buy(id);
+  await m.buy(`b${id}`, 'paid', BOB);
+  await m.pass(1);
+  await m.wait(days);
+  m.api.down.clear();
+  return {
+    ...m,
+    /** Lets everything run, and returns the places that still have Ann's address, and the calls with it. */
+    async remains() {
+      const before = m.api.calls.length;
+      m.api.down.clear();
+      await m.pass(20);
+      return [await m.placesOf(ANN), m.api.calls.slice(before).filter((call) => call.includes(ANN))];
+    },
+  };
+}
+
+describe.each([
+  ['a short ID', 'a'],
+  ['a hashed ID', LONG],
+])('a message with %s', (_name, id) => {
+  describe.each([
+    [20, `ledger ${id}`],
+    [20, `--payload-value ${ANN}`],
+    [20, `--tag ${ANN}`],
+    [40, `--tag ${ANN}`],
+  ])('that is parked for %i days is erased by `%.25s`', (days, selection) => {
+    it.each([
+      ['while it is parked', undefined],
+      ['when its redrive is queued', 0],
+      ['when its child has had no attempt', 1],
+      ['when its chain has finished', 3],
+    ])('%s', async (_state, minutes) => {
+      const m = await parkedFor(days, id);
+      if (minutes !== undefined) await m.run(REDRIVE).then(() => m.pass(minutes));
+
+      const { code, notes } = await m.run(erase(selection));
+
+      expect([code, await m.remains()], notes).toEqual([0, [[], []]]);
+      expect(m.api.calls.includes(`survey ${BOB}`)).toBe(minutes !== undefined);
+    });
+  });
+
+  it("is erased after its parent's row has expired too", async () => {
+    const m = await parkedFor(20, id);
+    m.api.down.set('mail', 'broken');
+    await m.run(REDRIVE).then(() => m.pass(2));
+    await m.wait(30);
+    m.api.down.clear();
+    await m.run(REDRIVE).then(() => m.pass(2));
+    await m.wait(13);
+    expect(await m.placesOf(ANN)).toContain(TABLES.inbox);
+
+    expect([(await m.run(erase(`--tag ${ANN}`))).code, await m.remains()]).toEqual([0, [[], []]]);
+  });
+
+  it('that was discarded long ago loses its error and steps, and then no longer keeps its record', async () => {
+    const m = await parkedFor(1, id);
+    await m.run('dlq discard --queue outbox --all --reason wrong --yes');
+    await m.wait(60);
+
+    expect([(await m.run(erase(`--tag ${ANN}`))).code, await m.remains()]).toEqual([0, [[], []]]);
+
+    await m.wait(31);
+    expect(await m.json('events list')).toMatchObject([{ eventId: `b${id}` }]);
+  });
+
+  it('loses its result without --complete too', async () => {
+    const m = await parkedFor(20, id);
+    await m.run(REDRIVE).then(() => m.pass(3));
+
+    const { code } = await m.run(`events erase --tag ${ANN} --reason request --yes`);
+
+    expect([code, await m.placesOf(ANN)]).toEqual([0, []]);
+  });
+});
+
+it('finds a hashed message whose row lacks its ID, as those of 0.25.0 do', async () => {
+  const m = await parkedFor(20, LONG);
+  for (const { id } of await m.items(TABLES.inbox))
+    await m.stage.client.send(
+      new UpdateItemCommand({ TableName: TABLES.inbox, Key: id && { id }, UpdateExpression: 'REMOVE messageId' }),
+    );
+
+  expect([(await m.run(erase(`--tag ${ANN}`))).code, await m.remains()]).toEqual([0, [[], []]]);
+});
+
+describe("a record that is kept for its message's sake", () => {
+  it('loses its payload when its own retention ends, and blocks no other erasure', async () => {
+    const m = await parkedFor(29);
+    expect(await m.json('events list')).toMatchObject([{ payload: 'stored' }, { payload: 'stored' }]);
+
+    await m.wait(2);
+
+    expect(await m.json(`events list --tag ${ANN}`)).toMatchObject([{ eventId: 'a', payload: 'none' }]);
+    await m.buy('c', 'paid', 'cy@example.com').then(() => m.pass(3));
+    for (const flag of ['--payload-value', '--tag'])
+      expect((await m.run(erase(`${flag} cy@example.com`))).code).toBe(0);
+  });
+
+  it("expires after its message's row", async () => {
+    const m = await parkedFor(40);
+    await m.run(REDRIVE).then(() => m.pass(3));
+
+    await m.wait(16);
+
+    expect(await m.json('events list')).toEqual([]);
+  });
+});
+
+it('an erasure by value names a message whose event no longer has a payload, and its advice erases it', async () => {
+  const m = await parkedFor(40);
+  await m.run(REDRIVE).then(() => m.pass(3));
+
+  const { code, notes } = await m.run(erase(`--payload-value ${ANN}`));
+  for (const [, command] of notes.matchAll(/Erase: +npx oncehook (.*)/g)) await m.run(`${command} --yes`);
+
+  expect([code, /Retry|Discard:/.test(notes)]).toEqual([2, false]);
+  expect([(await m.run(erase(`--payload-value ${ANN}`))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+});
+
+it.each([
+  [1, `--tag ${ANN}`, 0],
+  [20, `--tag ${ANN}`, 1],
+  [20, `--payload-value ${ANN}`, 1],
+])('after %i days, `%s` scans the inbox %i times, and says what that costs', async (days, selection, count) => {
+  const m = await parkedFor(days);
+  let scans = 0;
+  m.stage.intercept(({ name, input }) => {
+    if (
+      /Scan/.test(name) &&
+      'TableName' in input &&
+      input.TableName === TABLES.inbox &&
+      !('ExclusiveStartKey' in input)
+    )
+      scans += 1;
+    return undefined;
+  });
+
+  const { notes } = await m.run(erase(selection));
+
+  expect([scans, notes.match(/A scan reads the whole inbox.*\$/g)?.length ?? 0]).toEqual([count, count]);
+});
+
+it("`events park --messages` stops the child of an old event's redriven message", async () => {
+  const m = await parkedFor(20);
+  await m.run(REDRIVE).then(() => m.pass(1));
+
+  await m.run('events park --messages ledger a --reason wrong --yes').then(() => m.pass(10));
+
+  expect(m.api.calls.filter((call) => call.includes(ANN))).toEqual([`receipt ${ANN}`]);
+});
