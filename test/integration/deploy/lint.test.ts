@@ -1,18 +1,14 @@
-import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { Template } from 'aws-cdk-lib/assertions';
-import { afterAll, expect, inject, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { aStack, DELIVERING, EVERYTHING, RECONCILING } from '../../support/stack/a-stack.ts';
+import { lint } from './cfn-lint.ts';
 import { sampleOf } from './packaged-project.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'oncehook-lint-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-/** A large Region, a small Region and a GovCloud Region. */
-const REGIONS = ['eu-central-1', 'eu-south-1', 'us-gov-west-1'];
 
 const STAGES = {
   dev: { context: { stage: 'dev' } },
@@ -48,14 +44,3 @@ it('cfn-lint reports an invalid property', async () => {
 
   expect(await lint([file])).toEqual([expect.stringContaining('VisibilityTimeout')]);
 });
-
-async function lint(files: readonly string[]): Promise<readonly string[]> {
-  const program = join(inject('pythonPrograms'), 'cfn-lint');
-  // Ignore W3005: CDK adds a redundant DependsOn for a role that is already referenced.
-  const args = ['--format', 'json', '--ignore-checks', 'W3005', '--regions', ...REGIONS, '--template', ...files];
-  const { stdout } = await promisify(execFile)(program, args, { maxBuffer: 50_000_000 }).catch((error) => error);
-  return JSON.parse(stdout).map(
-    (found: { Rule: { Id: string }; Message: string; Location: { Path: unknown } }) =>
-      `${found.Rule.Id} ${found.Message} ${JSON.stringify(found.Location.Path)}`,
-  );
-}

@@ -53,5 +53,5 @@ it('init lists the templates when given an unknown one', async () => {
   const operator = anOperator();
 
   expect(await operator.run('init', '--template', 'github')).toBe(1);
-  expect(operator.noted.join('\n')).toContain('stripe-billing, stripe-postgres, github-app');
+  expect(operator.noted.join('\n')).toContain('stripe-billing, stripe-postgres, shopify-orders, github-app');
 });
