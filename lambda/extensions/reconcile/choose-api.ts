@@ -12,6 +12,8 @@ const APIS: Readonly<Record<string, ProviderApi>> = { github, paypal, stripe };
 
 export const knownApis: readonly ProviderApi[] = Object.values(APIS);
 
+export const WITHOUT_RESEND = 'node_modules/oncehook/docs/operations/reconcile.md#providers-that-cannot-resend';
+
 export const longestRetention = milliseconds(Math.max(...knownApis.map(({ retention }) => retention)));
 
 /** The API of a source's provider. */
@@ -60,7 +62,9 @@ function apiOf({ name, provider, id }: Source, last: DurationMs): ProviderApi {
   const api = Object.hasOwn(APIS, provider.name) ? APIS[provider.name] : undefined;
   if (api === undefined) {
     const titles = knownApis.map(({ title }) => title).join(', ');
-    throw new UserError(`Reconciliation does not support ${provider.name}. Supported providers: ${titles}.`);
+    throw new UserError(
+      `Reconciliation does not support ${provider.name}. Supported providers: ${titles}. To recover lost events, see ${WITHOUT_RESEND}`,
+    );
   }
   if (id !== undefined && !api.listsBodies) {
     throw new UserError(

@@ -1,7 +1,7 @@
-/** Runs the ordering guide's rule for Shopify on the samples of `oncehook send`. */
+/** Runs the manual's samples for Shopify. */
 import { expect, it } from 'vitest';
 import { epochMs, toIso } from '../../../lambda/core/time.ts';
-import { defineSources, type EventRule, type Sources, shopify } from '../../../lambda/oncehook.ts';
+import { defineSources, type EventRule, hours, type Sources, shopify } from '../../../lambda/oncehook.ts';
 import { samples } from '../../../lambda/providers/samples/shopify.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { blocksOf, sectionOf } from '../../support/docs/pages.ts';
@@ -44,6 +44,33 @@ it("the reference's sample ships a real order, but no test order", async () => {
   await receiver.drain();
 
   expect([receiver.messages.length, receiver.parked]).toEqual([1, []]);
+});
+
+it('the sample of catching up reserves each order once, with or without its webhook, and after a late redrive', async () => {
+  const block = blocksOf('docs/operations/reconcile.md').find(({ code }) => code.includes('listChanged'));
+  const orders = Array.from({ length: 100 }, (_, n) => ({ id: `o${n}`, version: '1', units: 2, at: SECOND - 1000 }));
+  let isDown = true;
+  const { orderChanged, catchUp, consumer } = runSample(block?.code ?? '', {
+    fetchOrder: async (id: string) => orders.find((order) => order.id === id) ?? null,
+    async listChanged(from: Date, to: Date) {
+      if (isDown) throw new Error('down');
+      return orders.filter(({ at }) => at >= from.getTime() && at <= to.getTime());
+    },
+  });
+  const sources = defineSources({ shop: { provider: shopify(), on: { changed: orderChanged, check: catchUp } } });
+  const tables = { orders: { partitionKey: 'id' }, stock: { partitionKey: 'sku' } };
+  await using receiver = await testReceiver({ sources, consumer, tables });
+
+  for (const id of ['o0', 'o0', 'o1', 'unknown']) await receiver.send('shop', { id }, { type: 'changed' });
+  await receiver.send('shop', { time: new Date(SECOND) }, { type: 'check' });
+  await receiver.advance(hours(72));
+  Object.assign(orders[1] ?? {}, { version: '2', units: 0 });
+  isDown = false;
+  receiver.redrive();
+  await receiver.drain();
+
+  expect([receiver.items('stock'), receiver.parked]).toEqual([[{ sku: 'mug', reserved: 198 }], []]);
+  expect(receiver.messages.filter(({ topic }) => topic === 'order.changed')).toHaveLength(4 + 99);
 });
 
 it('an order, its refund and its product have one SKU', () => {

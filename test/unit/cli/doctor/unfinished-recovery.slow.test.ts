@@ -2,7 +2,16 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createGet, createPost } from '../../../../lambda/adapters/http/request.ts';
 import { decodeSource, encodeSource } from '../../../../lambda/authoring/source-snapshot.ts';
 import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
-import { defineSources, forward, github, hmac, paypal, type Sources, stripe } from '../../../../lambda/oncehook.ts';
+import {
+  defineSources,
+  forward,
+  github,
+  hmac,
+  paypal,
+  type Sources,
+  shopify,
+  stripe,
+} from '../../../../lambda/oncehook.ts';
 import { anOperatorOfADeployment } from '../../../support/cli/a-deployment.ts';
 import { SHOP } from '../../../support/flows/a-receiver.ts';
 import { aTenantLedger } from '../../../support/history/a-tenant-ledger.ts';
@@ -87,6 +96,17 @@ describe('doctor, after a wrong secret was corrected,', () => {
     await reject(scene, 'shop', 1);
 
     expect((await doctor(scene, /reconcile/)).lines).toEqual(expected.map((each) => expect.stringMatching(each)));
+  });
+
+  it.each([
+    [[71], /^warn .*1 delivery .*events may be missing.*cannot resend.*#providers-that-cannot-resend$/],
+    [[], /^skip .*not checked.*cannot resend.*#providers-that-cannot-resend$/],
+  ])('leads a Shopify source with wrong signatures at %j hours ago to the manual', async (hoursAgo, expected) => {
+    const scene = await anOperatorOfADeployment();
+    deploy(scene, defineSources({ shop: { provider: shopify(), on } }));
+    await reject(scene, 'shop', ...hoursAgo);
+
+    expect((await doctor(scene, /recovery of shop/)).lines).toEqual([expect.stringMatching(expected)]);
   });
 
   it.each([

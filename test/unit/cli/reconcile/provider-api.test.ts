@@ -178,6 +178,7 @@ describe('reconcile', () => {
 
   it.each([
     ['a provider without an event list API', ['bazaar'], 'does not support standard-webhooks'],
+    ['a provider that may not resend', ['bazaar'], 'docs/operations/reconcile.md#providers-that-cannot-resend'],
     ['a period beyond the retention of the provider', ['github', '--last', '4d'], 'Use --last 3d'],
     ['a GitHub source without an endpoint', ['github'], 'reconcileEndpoint, to repos/OWNER/REPOSITORY/hooks/ID'],
     ['an API URL without HTTPS', ['stripe', '--api-url', 'http://api.example.test'], 'must start with https://'],
