@@ -77,8 +77,9 @@ describeStores({
   async 'applies a parked tie that an operator has accepted'(f) {
     const rule = { handle: f.handler(credit), order: orderWith() };
     for (const id of ['first', 'second']) await f.send(rule, { id, sequence: SECONDS });
+    const message = { sentAt: f.clock.now(), isRedrive: true };
 
-    const outcome = await send(f, rule, { id: 'second', sequence: MS + 500, accepted: ['tie'] });
+    const outcome = await send(f, rule, { id: 'second', sequence: MS + 500, accepted: ['tie'], message });
 
     expect([outcome, await f.balance()]).toEqual(['processed', 20]);
   },

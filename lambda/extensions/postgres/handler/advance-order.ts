@@ -51,7 +51,7 @@ export async function advanceOrder(
   // The stale sequence rows cannot have changed since they were read, because a rejected upsert still locks its row.
   for (const { key, holder } of sequencesOf(claim.event, order)) {
     if (results.get(key) !== 'stale') continue;
-    await store.setSequence(key, holder, order.sequence);
+    await store.setSequence(key, holder, decision.order.sequence);
     const resetAt = resets.get(key);
     if (resetAt !== undefined) await store.setSequence(`reset:${key}`, resetAt, '0');
   }

@@ -164,7 +164,7 @@ describe('dlq discard', () => {
     stack.route.error = new Permanent('no such plan');
     await stack.workAll();
 
-    expect((await stack.run(DISCARD)).notes).not.toContain('replay');
+    expect((await stack.run(DISCARD)).notes).not.toMatch(/not stop/);
     expect(await stack.row('e1')).toMatchObject({ discard: { isCurrent: true } });
   });
 
