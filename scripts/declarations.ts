@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
@@ -18,28 +18,24 @@ export interface Declarations {
  * @param options additional compiler flags
  */
 export function declarationsOf(modules: readonly string[], options: readonly string[] = []): Declarations {
-  const written = mkdtempSync(join(tmpdir(), 'oncehook-declarations-'));
-  try {
-    const compiler = join(root, 'node_modules/typescript/bin/tsc');
-    execFileSync(process.execPath, [compiler, '-p', 'tsconfig.package.json', '--outDir', written, ...options], {
-      cwd: root,
-      stdio: 'inherit',
-    });
-    const files = new Map<string, string>();
-    const packages = new Set<string>();
-    const reach = (module: string): void => {
-      const file = module.replace(/\.ts$/, '.d.ts');
-      if (files.has(file)) return;
-      const text = readFileSync(join(written, file), 'utf8');
-      files.set(file, text);
-      for (const [, from = ''] of text.matchAll(/(?:from |import\(|import )["']([^"']+)["']/g)) {
-        if (from.startsWith('.')) reach(join(dirname(module), from));
-        else packages.add(from);
-      }
-    };
-    for (const module of modules) reach(module);
-    return { files, packages };
-  } finally {
-    rmSync(written, { recursive: true, force: true });
-  }
+  using written = mkdtempDisposableSync(join(tmpdir(), 'oncehook-declarations-'));
+  const compiler = join(root, 'node_modules/typescript/bin/tsc');
+  execFileSync(process.execPath, [compiler, '-p', 'tsconfig.package.json', '--outDir', written.path, ...options], {
+    cwd: root,
+    stdio: 'inherit',
+  });
+  const files = new Map<string, string>();
+  const packages = new Set<string>();
+  const reach = (module: string): void => {
+    const file = module.replace(/\.ts$/, '.d.ts');
+    if (files.has(file)) return;
+    const text = readFileSync(join(written.path, file), 'utf8');
+    files.set(file, text);
+    for (const [, from = ''] of text.matchAll(/(?:from |import\(|import )["']([^"']+)["']/g)) {
+      if (from.startsWith('.')) reach(join(dirname(module), from));
+      else packages.add(from);
+    }
+  };
+  for (const module of modules) reach(module);
+  return { files, packages };
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -29,15 +29,16 @@ export function synthesizeProject(
   context: Readonly<Record<string, string>> = {},
   app: readonly string[] = ['bin/app.ts'],
 ): Readonly<Record<string, Resource>> {
-  const outdir = mkdtempSync(join(tmpdir(), 'oncehook-project-'));
-  try {
-    execFileSync(process.execPath, ['--import', `data:text/javascript,${encodeURIComponent(USE_SOURCE)}`, ...app], {
-      cwd: join(root, folder),
-      env: { ...process.env, CDK_OUTDIR: outdir, CDK_CONTEXT_JSON: JSON.stringify(context), CDK_VALIDATION: 'false' },
-    });
-    const [template = ''] = globSync(join(outdir, '*.template.json'));
-    return JSON.parse(readFileSync(template, 'utf8')).Resources;
-  } finally {
-    rmSync(outdir, { recursive: true, force: true });
-  }
+  using outdir = mkdtempDisposableSync(join(tmpdir(), 'oncehook-project-'));
+  execFileSync(process.execPath, ['--import', `data:text/javascript,${encodeURIComponent(USE_SOURCE)}`, ...app], {
+    cwd: join(root, folder),
+    env: {
+      ...process.env,
+      CDK_OUTDIR: outdir.path,
+      CDK_CONTEXT_JSON: JSON.stringify(context),
+      CDK_VALIDATION: 'false',
+    },
+  });
+  const [template = ''] = globSync(join(outdir.path, '*.template.json'));
+  return JSON.parse(readFileSync(template, 'utf8')).Resources;
 }

@@ -47,8 +47,7 @@ export function createSeenValues<Field extends string>(
       items += 1;
       for (const [field, value] of Object.entries(item)) {
         if (!wanted.has(field)) continue;
-        const values = counts.get(field) ?? new Map<string, number>();
-        counts.set(field, values);
+        const values = counts.getOrInsertComputed(field, () => new Map<string, number>());
         if (typeof value === 'number') {
           const [first, last] = periods.get(field) ?? [value, value];
           periods.set(field, [Math.min(first, value), Math.max(last, value)]);

@@ -110,13 +110,11 @@ export function buildPackage(stack: AppStack): Package {
   }
 
   function nameOf(asset: FileAsset): string {
-    const name =
-      names.get(asset) ??
-      (asset.isNestedTemplate
+    return names.getOrInsertComputed(asset, () =>
+      asset.isNestedTemplate
         ? addTemplate(Buffer.from(asset.read()).toString(), NESTED).name
-        : add(asset.read(), extname(asset.key)));
-    names.set(asset, name);
-    return name;
+        : add(asset.read(), extname(asset.key)),
+    );
   }
 
   function addTemplate(text: string, additions: Additions) {

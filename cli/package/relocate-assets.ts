@@ -18,7 +18,7 @@ export function relocateAssets(
   assets: readonly FileAsset[],
   nameOf: (asset: FileAsset) => string,
 ): Fields {
-  const buckets = [...new Set(assets.map(({ bucket }) => bucket.replaceAll(/[$.{}]/g, '\\$&')))];
+  const buckets = [...new Set(assets.map(({ bucket }) => RegExp.escape(bucket)))];
   if (buckets.length === 0) return template;
   const bucketName = new RegExp(`(?<![\\w.-])(?:${buckets.join('|')})(?![\\w-])`);
 

@@ -74,8 +74,7 @@ export function byParts<Result>(
   let previous: { readonly event: unknown; readonly results: readonly Result[] } | undefined;
   const ofMembers = new Map<string, (member: unknown) => readonly Result[]>();
   function searchMember([name, member]: readonly [string, unknown]): readonly Result[] {
-    const ofMember = ofMembers.get(name) ?? byParts(depth - 1, (part) => search({ [name]: part }));
-    ofMembers.set(name, ofMember);
+    const ofMember = ofMembers.getOrInsertComputed(name, () => byParts(depth - 1, (part) => search({ [name]: part })));
     return ofMember(member);
   }
   return (event) => {

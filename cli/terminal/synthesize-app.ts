@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
@@ -21,15 +21,11 @@ export async function synthesizeApp<T>(
   values: Readonly<Record<string, string>>,
   use: (app: SynthesizedApp) => T,
 ): Promise<T> {
-  const outDir = mkdtempSync(join(tmpdir(), 'oncehook-package-'));
-  try {
-    // `cdk deploy` also records each resource's construct path.
-    const given = { ...values, 'aws:cdk:enable-path-metadata': true };
-    const { context, errors } = await runApp({ directory, outDir, context: given, env: process.env });
-    return use({ ...readApp(outDir), context, output: errors });
-  } finally {
-    rmSync(outDir, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'oncehook-package-'));
+  // `cdk deploy` also records each resource's construct path.
+  const given = { ...values, 'aws:cdk:enable-path-metadata': true };
+  const { context, errors } = await runApp({ directory, outDir: folder.path, context: given, env: process.env });
+  return use({ ...readApp(folder.path), context, output: errors });
 }
 
 /** Reads a cloud assembly. @throws UserError */

@@ -153,7 +153,7 @@ export function signedParameters(body: Uint8Array): string | undefined {
   const fields = parseUnverifiedForm(Buffer.from(body).toString('utf8'), MAX_PARAMETERS);
   if (fields === undefined) return undefined;
   const values = new Map<string, Set<string>>();
-  for (const [name, value] of fields) values.set(name, (values.get(name) ?? new Set()).add(value));
+  for (const [name, value] of fields) values.getOrInsert(name, new Set()).add(value);
   return [...values]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([name, set]) =>

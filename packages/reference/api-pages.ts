@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Application, Converter, type TypeDocOptions } from 'typedoc';
@@ -42,34 +42,30 @@ export async function renderApiPages(
   root: string,
   entryPoints: Readonly<Record<string, string>>,
 ): Promise<ReadonlyMap<string, string>> {
-  const out = mkdtempSync(join(tmpdir(), 'oncehook-reference-'));
-  try {
-    const app = await Application.bootstrapWithPlugins({
-      ...OPTIONS,
-      out,
-      sortEntryPoints: false,
-      // `npm run typecheck` does that, with a TypeScript that knows `JSON.rawJSON`.
-      skipErrorChecking: true,
-      tsconfig: join(import.meta.dirname, 'tsconfig.api.json'),
-      entryPoints: Object.values(entryPoints).map((file) => join(root, file)),
-    });
-    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, addUnexportedTypes, BEFORE_OTHER_LISTENERS);
-    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, groupEntries, BEFORE_OTHER_LISTENERS);
-    app.converter.on(Converter.EVENT_RESOLVE_END, orderFirstGroup, -BEFORE_OTHER_LISTENERS);
-    const project = await app.convert();
-    if (project === undefined || app.logger.hasErrors()) throw new Error('TypeDoc could not read the entry points');
-    const undescribed = new Set(undescribedTypes(project).map(({ name }) => name));
-    if (undescribed.size > 0) throw new Error(`No page describes these types: ${[...undescribed].join(', ')}`);
-    const pages = Object.keys(entryPoints).map((specifier) => ({ specifier, name: specifier.replace('/', '-') }));
-    for (const [index, module] of (project.children ?? []).entries()) module.name = pages[index]?.name ?? module.name;
-    await app.generateOutputs(project);
-    return new Map(
-      pages.map(({ specifier, name }) => [
-        `${name}.md`,
-        linkToManual(readFileSync(join(out, `${name}.md`), 'utf8')).replace(/^# .*/, `# API: ${specifier}`),
-      ]),
-    );
-  } finally {
-    rmSync(out, { recursive: true, force: true });
-  }
+  using out = mkdtempDisposableSync(join(tmpdir(), 'oncehook-reference-'));
+  const app = await Application.bootstrapWithPlugins({
+    ...OPTIONS,
+    out: out.path,
+    sortEntryPoints: false,
+    // `npm run typecheck` does that, with a TypeScript that knows `JSON.rawJSON`.
+    skipErrorChecking: true,
+    tsconfig: join(import.meta.dirname, 'tsconfig.api.json'),
+    entryPoints: Object.values(entryPoints).map((file) => join(root, file)),
+  });
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, addUnexportedTypes, BEFORE_OTHER_LISTENERS);
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, groupEntries, BEFORE_OTHER_LISTENERS);
+  app.converter.on(Converter.EVENT_RESOLVE_END, orderFirstGroup, -BEFORE_OTHER_LISTENERS);
+  const project = await app.convert();
+  if (project === undefined || app.logger.hasErrors()) throw new Error('TypeDoc could not read the entry points');
+  const undescribed = new Set(undescribedTypes(project).map(({ name }) => name));
+  if (undescribed.size > 0) throw new Error(`No page describes these types: ${[...undescribed].join(', ')}`);
+  const pages = Object.keys(entryPoints).map((specifier) => ({ specifier, name: specifier.replace('/', '-') }));
+  for (const [index, module] of (project.children ?? []).entries()) module.name = pages[index]?.name ?? module.name;
+  await app.generateOutputs(project);
+  return new Map(
+    pages.map(({ specifier, name }) => [
+      `${name}.md`,
+      linkToManual(readFileSync(join(out.path, `${name}.md`), 'utf8')).replace(/^# .*/, `# API: ${specifier}`),
+    ]),
+  );
 }

@@ -42,8 +42,7 @@ export function createRateLimits(clock: Pick<Clock, 'now'>): RateLimits {
   const senders = new Map<string, TokenBucket>();
 
   function spend(budgets: Map<string, TokenBucket>, name: string, { most, every }: Rate): boolean {
-    const budget = budgets.get(name) ?? createTokenBucket(most, every, clock);
-    budgets.set(name, budget);
+    const budget = budgets.getOrInsertComputed(name, () => createTokenBucket(most, every, clock));
     return budget.spend();
   }
 

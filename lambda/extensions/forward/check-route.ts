@@ -29,8 +29,9 @@ export async function checkRoute(
   }
   const { key, names } = resolved;
   const timeout = milliseconds(Math.min(seconds(target.timeoutSeconds), limit));
-  const probe = probes.get(key) ?? sendProbe(deps, resolved, timeout, signal).finally(() => probes.delete(key));
-  probes.set(key, probe);
+  const probe = probes.getOrInsertComputed(key, () =>
+    sendProbe(deps, resolved, timeout, signal).finally(() => probes.delete(key)),
+  );
   const response = await probe;
 
   const failure = probeFailureOf(response, names, false);

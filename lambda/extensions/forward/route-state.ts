@@ -45,11 +45,7 @@ export interface RouteState {
 const states = new Map<string, RouteState>();
 
 /** Rules with the same key share one state. */
-export function stateOf(key: string): RouteState {
-  const state = states.get(key) ?? createRouteState();
-  states.set(key, state);
-  return state;
-}
+export const stateOf = (key: string): RouteState => states.getOrInsertComputed(key, () => createRouteState());
 
 function createRouteState(): RouteState {
   const failedProbe = createCircuitBreaker<Error>(seconds(SKIP_SECONDS));

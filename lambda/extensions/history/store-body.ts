@@ -32,9 +32,7 @@ const compressed = /* @__PURE__ */ new WeakMap<Uint8Array, Uint8Array>();
 
 function compress(bytes: Uint8Array): Uint8Array {
   const level = bytes.length > LARGE_BODY_BYTES ? constants.Z_BEST_SPEED : constants.Z_DEFAULT_COMPRESSION;
-  const gzipped = compressed.get(bytes) ?? gzipSync(bytes, { level });
-  compressed.set(bytes, gzipped);
-  return gzipped;
+  return compressed.getOrInsertComputed(bytes, () => gzipSync(bytes, { level }));
 }
 
 const isSmall = (bytes: Uint8Array): boolean =>

@@ -98,8 +98,6 @@ export function createTenantCache(lookUp: (name: string) => Promise<TenantResult
     const entry = freshEntry(name);
     if (entry !== undefined && after === 'start') return entry.result;
     if (entry !== undefined && clock.now() < entry.latest.until) return entry.latest.result;
-    const shared = running.get(name) ?? refresh(name);
-    running.set(name, shared);
-    return shared;
+    return running.getOrInsertComputed(name, () => refresh(name));
   };
 }

@@ -19,13 +19,11 @@ const decode = (text: string): string =>
 
 /** A form as an object of strings; a repeated field is an array. @throws URIError as {@link formFields} does. */
 export function formObject(text: string): Readonly<Record<string, string | readonly string[]>> {
-  const form = new Map<string, [string, ...string[]]>();
-  for (const [name, value] of formFields(text)) {
-    const values = form.get(name);
-    if (values === undefined) form.set(name, [value]);
-    else values.push(value);
-  }
-  return Object.fromEntries([...form].map(([name, values]) => [name, values.length === 1 ? values[0] : values]));
+  const form = new Map<string, string[]>();
+  for (const [name, value] of formFields(text)) form.getOrInsert(name, []).push(value);
+  return Object.fromEntries(
+    [...form].map(([name, values]) => [name, values.length === 1 ? String(values[0]) : values]),
+  );
 }
 
 /** Whether the text starts like a JSON object or array. A form never does, because its brackets are percent-encoded. */
