@@ -184,6 +184,7 @@ describe('a proxy', async () => {
     ['CDK_PROXY', '*', true],
     ['npm_config_https_proxy', '', true],
     ['HTTPS_PROXY', 'example.test, 127.0.0.1', false],
+    ['HTTPS_PROXY', 'example.test 127.0.0.1', false],
     ['HTTP_PROXY', '', false],
   ])(
     'that is set in %s, with NO_PROXY="%s", carries all requests (including STS) or none (proxy used: %s)',
