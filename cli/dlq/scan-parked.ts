@@ -38,7 +38,6 @@ export interface ParkedScan extends DlqScan {
   size(): number;
 }
 
-/** @throws UserError if the deployment has no bucket of parked work. */
 export async function scanParked(
   {
     deployment,

@@ -77,8 +77,6 @@ export async function openAndAnnounce(target: DeploymentTarget, context: TargetC
     return deployment;
   } finally {
     context.terminal.note(describeTarget(target, deployment?.accountId));
-    if (deployment?.whyUnchecked !== undefined)
-      context.terminal.note(`note: The stack's release was not checked. ${deployment.whyUnchecked}`);
   }
 }
 

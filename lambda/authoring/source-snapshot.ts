@@ -8,17 +8,11 @@ import type { Source } from './define-sources.ts';
 /** Raise it when an older CLI would misread a snapshot. That CLI then falls back to the application's code. */
 const VERSION = 2;
 
-/** Version 1 has the same fields, except `findTenant`. */
-const READABLE_VERSIONS = [1, VERSION];
-
 /** The placeholder that is stored instead of each function, so that the CLI knows that the option was set. */
 const CODE = '$code';
 
 /** The key of a receiver's snapshots in the template's `Metadata` section. */
 export const snapshotsKey = (receiver: string): string => `Oncehook${receiver}Sources`;
-
-/** A deployed stack may have its snapshots with `findTenant` under this key instead. It is only read. */
-export const tenantSnapshotsKey = (receiver: string): string => `${snapshotsKey(receiver)}WithTenants`;
 
 /** Encodes a source. Handshakes, and URLs with a password or a query, are omitted because they may contain credentials. */
 export function encodeSource(source: Source): string {
@@ -45,11 +39,11 @@ export function decodeSource(json: string): Source | undefined {
       v,
       rules,
       repairs,
-      ordered = [],
-      forwarded = [],
+      ordered,
+      forwarded,
       ...source
     } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
-    if (!READABLE_VERSIONS.includes(v)) return undefined;
+    if (v !== VERSION) return undefined;
     const order = { resource: requireCode, sequence: requireCode };
     const ruleOf = (type: string) => ({
       handle: requireCode,

@@ -24,6 +24,7 @@ export function createStateFile(state: {
     endpoints: { dynamodb: 'http://127.0.0.1:1', secretsmanager: secretsManagerUrl },
     tables: { inbox: 'inbox', outbox: 'outbox', sequences: 'sequences' },
     queues: { events: 'events', eventsDlq: 'events-dlq', outbox: 'outbox', outboxDlq: 'outbox-dlq' },
+    buckets: { parked: 'parked' },
     signingSecretId,
     metricNamespace: 'Oncehook/Shop',
     secrets: Object.fromEntries(Object.entries(SECRETS).map(([source, secret]) => [source, [secret]])),

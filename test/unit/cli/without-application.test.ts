@@ -92,6 +92,5 @@ it('a source snapshot is ASCII, omits URL credentials, and is ignored if its ver
 
   expect(snapshot).not.toMatch(/hunter2|ç/);
   expect(decodeSource(snapshot)?.rules.has('reçu')).toBe(true);
-  expect(decodeSource(snapshot.replace('"v":2', '"v":1'))?.rules.has('reçu')).toBe(true);
   expect(decodeSource(snapshot.replace('"v":2', '"v":3'))).toBeUndefined();
 });

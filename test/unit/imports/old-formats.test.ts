@@ -23,7 +23,7 @@ const RELEASE =
 /** The files outside `lambda/upgrade/` that may name a release, by their reason. */
 const EXCEPTIONS = {
   'tells the user what to deploy or upgrade': [
-    'cli/aws/require-protocol.ts',
+    'cli/aws/require-release.ts',
     'lambda/extensions/forward/explain-failure.ts',
   ],
   'explains to an operator why an event was skipped': ['cli/sequence/reset.ts'],

@@ -1,7 +1,7 @@
 /** Opens the stored formats that no fixture contains. Each value is as release 0.23.1 wrote it, so never edit one. */
 import { describe, expect, it } from 'vitest';
 import { decodeRow } from '../../../lambda/adapters/dynamodb/inbox-item.ts';
-import { decodeSource, snapshotsKey, tenantSnapshotsKey } from '../../../lambda/authoring/source-snapshot.ts';
+import { decodeSource, snapshotsKey } from '../../../lambda/authoring/source-snapshot.ts';
 import { DOCTOR_HEADER, tableActionsKey } from '../../../lambda/contract.ts';
 import { encodeItem } from '../../../lambda/core/encoding/attribute-value.ts';
 import { changeNamed, messageNamed } from '../../../lambda/core/inbox/change-name.ts';
@@ -203,30 +203,9 @@ describe('a deployed stack', () => {
     });
   });
 
-  it("has a snapshot of version 1 whose preset's fallback time, secret pattern and release name stay", () => {
-    const provider = {
-      eventTime: {
-        from: { json: ['timestamp'] },
-        fallback: { json: ['created_at'], ifPresent: ['data', 'email_id'] },
-        unit: 'iso8601',
-      },
-      scheme: { secret: { shape: { pattern: '^[A-Za-z0-9]{1,64}$' } } },
-      version: { json: ['api_version'], is: 'basil' },
-    };
-
-    expect(decodeSource(JSON.stringify({ v: 1, name: 'shop', rules: ['*'], provider }))?.provider).toEqual(provider);
-  });
-
   it("has the metadata keys, the self-test's headers and the synthetic IDs that the CLI uses", () => {
-    expect([
-      snapshotsKey('Shop'),
-      tenantSnapshotsKey('Shop'),
-      tableActionsKey('Shop'),
-      ECHO_HEADER,
-      DOCTOR_HEADER,
-    ]).toEqual([
+    expect([snapshotsKey('Shop'), tableActionsKey('Shop'), ECHO_HEADER, DOCTOR_HEADER]).toEqual([
       'OncehookShopSources',
-      'OncehookShopSourcesWithTenants',
       'OncehookShopTableActions',
       'x-oncehook-echo',
       'x-oncehook-doctor',

@@ -24,6 +24,7 @@ const LOCAL = {
   secrets: {},
   signingSecretId: 'signing',
   metricNamespace: 'Oncehook/Shop',
+  buckets: { parked: 'p' },
   tables: { inbox: 'i', outbox: 'o', sequences: 's' },
   queues: { events: 'q/e', eventsDlq: 'q/ed', outbox: 'q/o', outboxDlq: 'q/od' },
 };
@@ -347,6 +348,8 @@ describe('inspecting a deployment', () => {
     expect(Object.values(mappings).map((each) => each.map(({ FunctionArn: arn }) => arn))).toEqual([
       ['f1'],
       ['f2'],
+      [],
+      [],
       [],
     ]);
   });

@@ -19,15 +19,12 @@ const OUTPUTS = [
 
 const open = () => openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
 
-let stack: { readonly outputs: typeof OUTPUTS; readonly metadata?: object; readonly worker?: object };
+let stack: { readonly outputs: typeof OUTPUTS; readonly metadata?: object };
 
 beforeEach(async () => {
   stack = { outputs: OUTPUTS };
   const server = createServer(async (request, response) => {
-    if (request.url?.endsWith('/functions/Work/configuration')) {
-      if (stack.worker === undefined) response.writeHead(403, { 'x-amzn-errortype': 'AccessDeniedException' });
-      response.end(JSON.stringify({ Environment: stack.worker }));
-    } else if (new URLSearchParams(await text(request)).get('Action') === 'DescribeStacks') {
+    if (new URLSearchParams(await text(request)).get('Action') === 'DescribeStacks') {
       const outputs = stack.outputs
         .map(([id, value]) => `<member><OutputKey>${id}</OutputKey><OutputValue>${value}</OutputValue></member>`)
         .join('');
@@ -49,34 +46,10 @@ beforeEach(async () => {
   };
 });
 
-const withProtocol = (protocol?: string) => ({
-  outputs: OUTPUTS,
-  worker: { Variables: { ONCEHOOK_WORKER_PROTOCOL: protocol } },
-});
+it('refuses a stack from before 0.24.0, and says what to deploy', async () => {
+  stack = { outputs: OUTPUTS.filter(([id]) => id !== 'ParkedBucketName') };
 
-it.each([
-  ['protocol 2', withProtocol('2')],
-  ['no protocol', withProtocol()],
-  [
-    "the first release's outputs",
-    { outputs: OUTPUTS.filter(([id]) => id !== 'FunctionNames' && id !== 'MetricNamespace') },
-  ],
-])('refuses a stack with %s, and says what to deploy', async (_title, old) => {
-  stack = old;
-
-  await expect(open()).rejects.toThrow('Stack "Oncehook-dev" is too old for this CLI. Deploy Oncehook 0.23.1');
-});
-
-it.each([
-  ['protocol 3', withProtocol('3')],
-  [
-    'variables that Lambda cannot decrypt',
-    { outputs: OUTPUTS, worker: { Error: { ErrorCode: 'AccessDeniedException' } } },
-  ],
-])('opens a stack with %s', async (_title, current) => {
-  stack = current;
-
-  expect((await open()).sourceNames).toEqual(['stripe-eu']);
+  await expect(open()).rejects.toThrow('Stack "Oncehook-dev" is too old for this CLI. Upgrade it to Oncehook 0.24.0');
 });
 
 it('opens a stack for an operator who may read only its outputs', async () => {
@@ -85,20 +58,18 @@ it('opens a stack for an operator who may read only its outputs', async () => {
   expect(deployment).toMatchObject({
     sourceNames: ['stripe-eu'],
     sourcesWithTenants: [],
-    whyUnchecked: expect.stringContaining('Access denied: lambda:GetFunctionConfiguration'),
     metricNamespace: 'MetricNamespace',
     createdAt: Date.parse(CREATED),
   });
   expect(await deployedSources(deployment)).toBeUndefined();
 });
 
-it('reads the sources that have tenants from their own output and snapshots', async () => {
+it('reads the sources that have tenants from their own output, and their snapshots', async () => {
   const plain = { provider: stripe(), on: { 'invoice.paid': async () => {} } };
   const sources = defineSources({ 'stripe-eu': plain, shop: { ...plain, findTenant: async () => undefined } });
-  const [first, second] = [...sources.values()].map(encodeSource);
   stack = {
     outputs: [...OUTPUTS, ['SourcesWithTenants', 'shop']],
-    metadata: { OncehookSources: [first], OncehookSourcesWithTenants: [second] },
+    metadata: { OncehookSources: [...sources.values()].map(encodeSource) },
   };
 
   const deployment = await open();
