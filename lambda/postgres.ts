@@ -13,8 +13,6 @@ export { ambient } from './extensions/postgres/ambient/ambient.ts';
 export {
   type Postgres,
   type PostgresOptions,
-  type PostgresWithRoutes,
-  type PostgresWithTopics,
   postgres,
 } from './extensions/postgres/define.ts';
 export type { PrepareWork, SqlConsumerWork, SqlPhases, SqlWork } from './extensions/postgres/handler/types.ts';

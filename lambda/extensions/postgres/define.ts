@@ -104,12 +104,6 @@ export interface Postgres<Tx> {
   ): (this: This, req: Req, res: Res, ...rest: Rest) => Promise<void>;
 }
 
-/** Another name of {@link Postgres}. */
-export type PostgresWithRoutes<Tx> = Postgres<Tx>;
-
-/** Another name of {@link Postgres}. */
-export type PostgresWithTopics<Tx> = Postgres<Tx>;
-
 const OPTIONS = {
   schema: withDefault(
     textOf('a string', (name) => name),

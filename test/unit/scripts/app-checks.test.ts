@@ -22,7 +22,6 @@ function runWith(command: string, files: Record<string, string>) {
 
 it.each([
   ["accepts a new project's code", 'const env: Record<string, string> = {}; env.NAME.trim();', true, /^$/],
-  ['warns of code that only 0.16.0 compiled', 'let line = [""][0]; line = undefined;', true, /TS2322.*\nWarning/],
   ['reports a mistake once', 'const amount: number = "1";', false, /^.*TS2322.*\n$/],
 ])('the type check %s', (_case, code, passed, output) => {
   const tsconfig = { extends: join(root, 'lambda/tsconfig.json'), compilerOptions: { types: [] }, include: ['.'] };
@@ -30,7 +29,6 @@ it.each([
   const result = runWith(scripts['typecheck:app'], {
     'lambda/tsconfig.json': JSON.stringify(tsconfig),
     'lambda/a.ts': code,
-    'scripts/typecheck-app.sh': textOf('scripts/typecheck-app.sh'),
   });
 
   expect(result).toEqual({ passed, output: expect.stringMatching(output) });

@@ -11,7 +11,7 @@ import {
   fromKysely,
   fromPg,
   fromPrisma,
-  type PostgresWithRoutes,
+  type Postgres,
   postgres,
 } from '../../../../lambda/postgres.ts';
 import { runSample } from '../../../support/docs/run-sample.ts';
@@ -30,7 +30,7 @@ type Untyped = ReturnType<typeof others>;
 async function follow(recipe: string, client: string, given: object) {
   const names = { ambient, fromPg, postgres, Pool, connectionString: urlOf(servers().port), ...given };
   const { run } = runSample(`export async function run() { ${recipe}; return [db, pool, ${client}] }`, names);
-  const [db, pool, library]: [PostgresWithRoutes<unknown>, Pool, Untyped] = await run();
+  const [db, pool, library]: [Postgres<unknown>, Pool, Untyped] = await run();
   // `pool.end()` waits for every connection, so a recipe that leaks one fails here.
   onTestFinished(() => pool.end());
   async function deliver(body: () => Promise<unknown>, status = 200): Promise<string> {
