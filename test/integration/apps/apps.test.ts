@@ -30,8 +30,6 @@ const STRIPE = {
   headers: () => ({}),
 };
 
-const PRISMA_ENGINE = join(import.meta.dirname, '../../support/prisma-engine.cjs');
-
 /** `hasAllRuns` adds the fault runs without the wrapper and with `serialize`, which do not depend on the kind of wrapper. */
 const APPLICATIONS = [
   {
@@ -40,7 +38,7 @@ const APPLICATIONS = [
     hasAllRuns: true,
     ...STRIPE,
   },
-  { name: 'express', args: ['--require', PRISMA_ENGINE, 'dist/server.js'], hasAllRuns: false, ...STRIPE },
+  { name: 'express', args: ['dist/server.js'], hasAllRuns: false, ...STRIPE },
   { name: 'nest', args: ['dist/main.js'], hasAllRuns: false, ...STRIPE },
   {
     name: 'hono',

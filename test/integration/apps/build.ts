@@ -1,5 +1,5 @@
 import { exec } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { usersEnvironment } from '../../support/packages/users-environment.ts';
@@ -7,7 +7,8 @@ import { usersEnvironment } from '../../support/packages/users-environment.ts';
 const root = resolve(import.meta.dirname, '../../..');
 const NPM_FLAGS = '--ignore-scripts --prefer-offline --no-audit --no-fund --no-update-notifier';
 
-const BUILD_ENVIRONMENT = {
+/** Has no secret or database URL, like a hosted build. Prisma's schema engine is not on npm, and generating needs none. */
+export const BUILD_ENVIRONMENT: NodeJS.ProcessEnv = {
   ...usersEnvironment,
   PATH: `${dirname(process.execPath)}:${usersEnvironment.PATH}`,
   NEXT_TELEMETRY_DISABLED: '1',
@@ -15,18 +16,9 @@ const BUILD_ENVIRONMENT = {
   PRISMA_SCHEMA_ENGINE_BINARY: '/usr/bin/false',
 };
 
-/**
- * Has no secret or database URL, like a hosted build. Prisma's engines are not on npm: generating a client does not use
- * the schema engine, and Prisma 5 gets the WebAssembly build of its query engine.
- */
-export function environmentOf(folder: string): NodeJS.ProcessEnv {
-  const engine = join(folder, 'node_modules/@prisma/client/runtime/query_engine_bg.postgresql.js');
-  return { ...BUILD_ENVIRONMENT, ...(existsSync(engine) && { PRISMA_QUERY_ENGINE_LIBRARY: engine }) };
-}
-
 /** Runs a shell command in an application's folder. */
 export async function run(command: string, cwd: string): Promise<void> {
-  await promisify(exec)(command, { cwd, env: environmentOf(cwd) }).catch((error) => {
+  await promisify(exec)(command, { cwd, env: BUILD_ENVIRONMENT }).catch((error) => {
     throw new Error(`${error.message}\n${error.stdout}`);
   });
 }

@@ -11,7 +11,7 @@ import { SECRET } from '../../support/postgres/ambient/forwarded.ts';
 import { runSql } from '../../support/postgres/fixture.ts';
 import { type FaultProxy, startProxy } from '../../support/postgres/proxy.ts';
 import { type Servers, urlOf } from '../../support/postgres/servers.ts';
-import { environmentOf } from './build.ts';
+import { BUILD_ENVIRONMENT } from './build.ts';
 
 /** An application's process on an empty database, behind a load balancer, with a mock of its provider's API. */
 export interface Deployment {
@@ -59,7 +59,7 @@ export async function deploy(
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
   const env = {
-    ...environmentOf(cwd),
+    ...BUILD_ENVIRONMENT,
     PORT: '0',
     API_PORT: String(apiPort),
     DATABASE_URL: urlOf(database.port),

@@ -895,7 +895,7 @@ describe('the walk', () => {
   const GENERAL =
     `AttemptTimedOut AttemptsUsedUp CaughtDatabaseError CommitRejected ConditionFailed DatabaseBusy DatabaseUnavailable
     ErrorResponse ErrorResult ForwardFailed Held LockBusy NewerRecord OncehookError OutsideTransactionBlocked Permanent
-    PrismaClientUnknownRequestError PublishFailed QueryOutsideTransaction RetryLater TimeoutError TransactionAborted
+    PublishFailed QueryOutsideTransaction RetryLater TimeoutError TransactionAborted
     TransactionRestricted TransactionTimeout UnawaitedQuery UserError`.split(/\s+/);
 
   /** These name products, not errors. */

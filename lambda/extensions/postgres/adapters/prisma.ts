@@ -1,14 +1,13 @@
 import { fieldsOf, memberAt } from '../../../core/unknown-value.ts';
+import { UserError } from '../../../core/user-error.ts';
 import { markAdapted } from '../transaction/adapted-clients.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
-import { requireCommittedStatus } from '../transaction/errors.ts';
 import { currentOutside, handlerScope, joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, isFirstWatch } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
-import { hasOneConnection, hasRustEngine, requireSupportedPrisma, surfaceCommitErrors } from './prisma-engine.ts';
-import { requireClient } from './require-client.ts';
+import { otherDatabase, requireClient } from './require-client.ts';
 import { offerSetup } from './setup-with-begin.ts';
 import { requireUrl, watchPool } from './watch-pool.ts';
 
@@ -23,56 +22,51 @@ export interface PrismaDatabase<Tx> {
 }
 
 /**
- * Adapts a client of Prisma 5.11 to 7. `work.tx` is the client of an interactive transaction, with your models. The
- * time left in the invocation replaces Prisma's default transaction timeout.
+ * Adapts a client of Prisma 7, or of 6.19 with `engineType = "client"`. `work.tx` is the client of an interactive
+ * transaction, with your models. The time left in the invocation replaces Prisma's default transaction timeout.
  *
  * @example fromPrisma(new PrismaClient({ adapter: new PrismaPg({ connectionString, max: 1 }) }))
  */
 export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<Tx>): Database<Tx> {
   if (unwrap(prisma) !== prisma) return fromPrisma(unwrap(prisma));
-  requireClient(
-    prisma,
-    '$transaction',
-    'fromPrisma takes a Prisma client of version 5.11 to 7: fromPrisma(new PrismaClient({ adapter }))',
-  );
+  requireClient(prisma, '$transaction', 'fromPrisma takes a Prisma client: fromPrisma(new PrismaClient({ adapter }))');
   requireSupportedPrisma(prisma);
   markAdapted(originalOf(prisma));
   const engine = memberAt(prisma, '_engine');
-  // The Rust engine can report success for a transaction that did not commit.
-  const verifiesCommit = hasRustEngine(prisma);
   watchPrisma(prisma, fieldsOf(engine));
   return {
     async transaction(run, { setup, timeoutMs }) {
       const { trackUnlessOwn } = joinScope(engine, '$extends' in prisma, prisma);
-      // With the Rust engine, the setup statements are not combined with `BEGIN`, because the engine may take its
-      // connection in the asynchronous context of another transaction.
-      const remainingSetup = verifiesCommit ? () => setup : offerSetup(setup);
-      let transactionId: string | null | undefined;
+      const remainingSetup = offerSetup(setup);
       await withTracking(prisma, trackUnlessOwn).$transaction(
         async (tx) => {
           const query: SqlQuery = async (text, values = []) => await tx.$queryRawUnsafe(text, ...values);
           for (const statement of remainingSetup()) await query(statement);
-          if (verifiesCommit) transactionId = (await query('select txid_current()::text as id'))[0]?.['id'];
           await run(tx, query);
         },
         // Oncehook's own connection limit expires before `maxWait`. Unlike `maxWait`, it distinguishes a busy pool from
         // an unresponsive server.
         { maxWait: timeoutMs, timeout: timeoutMs },
       );
-      if (verifiesCommit) await verifyCommit(prisma, transactionId);
     },
   };
 }
 
 /**
- * Asks the server whether the transaction committed. It bypasses the client's extensions, which could send the query to
- * a replica.
+ * Reads internals, because Prisma has no public API for its provider, version or engine.
+ *
+ * @throws UserError for a client of another database, or one with the native engine, which can report success for a
+ * transaction that did not commit.
  */
-async function verifyCommit(prisma: object, transactionId: unknown): Promise<void> {
-  // A client has every method of its transactions.
-  const plain = originalOf(prisma) as PrismaTransaction;
-  const [row] = await plain.$queryRawUnsafe('select txid_status($1::text::bigint) as status', transactionId);
-  requireCommittedStatus(row?.['status']);
+function requireSupportedPrisma(prisma: object): void {
+  const provider = String(memberAt(prisma, '_activeProvider'));
+  if (/^(mysql|sqlite|sqlserver|mongodb)$/.test(provider)) throw otherDatabase(`Prisma with the ${provider} provider`);
+  const major = Number.parseInt(String(memberAt(prisma, '_clientVersion')), 10);
+  if (major < 7 && memberAt(prisma, '_engine', 'name') !== 'ClientEngine') {
+    throw new UserError(
+      `Oncehook does not support Prisma's native engine. Use the driver adapter @prisma/adapter-pg, with Prisma 7, or with Prisma 6.19 and engineType = "client".`,
+    );
+  }
 }
 
 /** Returns the original client, from which every extended client inherits. */
@@ -110,16 +104,14 @@ function watchPrisma(prisma: object, engine: object): void {
   const factory = memberAt(prisma, '_engineConfig', 'adapter');
   requireUrl(memberAt(factory, 'config'));
   if (!isFirstWatch(engine)) return;
-  // Before Prisma 6.6, the driver adapter is not a factory and hides its pool in a closure, so there is no pool to
-  // watch.
   watchPool(memberAt(factory, 'externalPool'));
   intercept(factory, 'connect', async (connect: () => Promise<unknown>) => {
     const adapter = await connect();
     watchPool(memberAt(adapter, 'client'));
+    if (String(memberAt(prisma, '_clientVersion')).startsWith('6.')) ignoreFailedRollbacks(adapter);
     return adapter;
   });
-  if (hasRustEngine(prisma)) surfaceCommitErrors(engine);
-  const isSingle = hasOneConnection(prisma);
+  const isSingle = memberAt(factory, 'config', 'max') === 1;
   intercept(originalOf(prisma), '_executeRequest', (send, [request]) =>
     memberAt(request, 'transaction', 'kind') === 'itx' && currentOutside() === undefined
       ? send()
@@ -129,6 +121,17 @@ function watchPrisma(prisma: object, engine: object): void {
     const outerId = memberAt(options, 'newTxId');
     if (action === 'start' && outerId === undefined) return sendOutside(engine, isSingle, send);
     return reportNesting(send(), action, String(outerId ?? memberAt(options, 'id')));
+  });
+}
+
+/** Prisma 6 rolls back an expired transaction from a timer, where the error of a closed connection would end the process. */
+function ignoreFailedRollbacks(adapter: unknown): void {
+  intercept(adapter, 'startTransaction', async (start: () => Promise<unknown>) => {
+    const tx = await start();
+    intercept(tx, 'executeRaw', (send: () => Promise<unknown>, [query]) =>
+      memberAt(query, 'sql') === 'ROLLBACK' ? send().catch(() => 0) : send(),
+    );
+    return tx;
   });
 }
 

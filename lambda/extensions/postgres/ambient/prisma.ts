@@ -57,7 +57,7 @@ export const PRISMA: Library<Prisma, Prisma> = {
   wrap(prisma, current) {
     if (!['_executeRequest', '_createPrismaPromise'].every((name) => typeof memberAt(prisma, name) === 'function')) {
       const version = memberAt(prisma, '_clientVersion') ?? '(unknown version)';
-      throw new UserError(`ambient() does not support Prisma ${version}. Use a version from 5.11 to 7.10.`);
+      throw new UserError(`ambient() does not support Prisma ${version}. Use a version from 6.19 to 7.10.`);
     }
     return redirect(prisma, {
       joins: () => current() !== undefined,

@@ -37,8 +37,6 @@ const PRISMA_NOT_FOUND = /^P20(01|1[578]|25)$/;
 /** Prisma's codes for failures of its connection, pool or transaction, and those of Accelerate. */
 const PRISMA_FAULT = /^P([156]\d{3}|20(24|28|3[467]))$/;
 
-const PRISMA_ENGINE_FAULTS = ['PrismaClientInitializationError', 'PrismaClientRustPanicError'];
-
 /** What a caught error does to the event. */
 export type CaughtVerdict = 'commit' | 'warn' | 'roll-back';
 
@@ -61,9 +59,7 @@ export function judgeCaught(error: unknown, { isWrite, expectsCancel }: FailedSt
 
   if (clientVersion !== undefined) {
     if (PRISMA_NOT_FOUND.test(String(code)) || name === 'PrismaClientValidationError') return 'commit';
-    return PRISMA_FAULT.test(String(code)) || PRISMA_ENGINE_FAULTS.some((fault) => fault === name)
-      ? 'roll-back'
-      : 'warn';
+    return PRISMA_FAULT.test(String(code)) || name === 'PrismaClientInitializationError' ? 'roll-back' : 'warn';
   }
   // A driver throws `TypeError` for a value that it cannot serialize, before it sends anything. That counts as a data
   // error.

@@ -1,7 +1,12 @@
 import { DATABASE_UNAVAILABLE } from '../../../core/handler/sql-handler.ts';
-import { fieldsOf, memberAt } from '../../../core/unknown-value.ts';
+import { memberAt } from '../../../core/unknown-value.ts';
 import { UserError } from '../../../core/user-error.ts';
-import { rejectedCommitInPrisma, type ServerError, serverErrorInPrisma } from './prisma-errors.ts';
+
+/** An error that PostgreSQL sent. */
+interface ServerError {
+  readonly code: string;
+  readonly message: string;
+}
 
 /** Creates an error that is recognized by its name. */
 export const namedError = (name: string, message: string): Error => Object.assign(new Error(message), { name });
@@ -40,8 +45,7 @@ const withoutQuoted = (message: string): string => message.replace(/".*"/s, '"â€
 
 /** The server's own error, whichever library wrapped it. */
 function serverErrorOf(error: unknown): ServerError | undefined {
-  const chain = chainOf(error);
-  const found = [...chain.map(serverErrorInDriver), ...chain.map(serverErrorInPrisma)].find(Boolean);
+  const found = chainOf(error).map(serverErrorInDriver).find(Boolean);
   // Data exceptions (class 22) quote the offending value. Other messages quote only identifiers.
   return found?.code.startsWith('22') ? { ...found, message: withoutQuoted(found.message) } : found;
 }
@@ -79,12 +83,6 @@ export const transactionAborted = (cause?: unknown): Error =>
 /** @throws `TransactionAborted` if this result of `COMMIT` reports a rollback, which is not an error to `pg`. */
 export function requireCommitted(result: unknown): void {
   if (memberAt(result, 'command') === 'ROLLBACK') throw transactionAborted();
-}
-
-/** @throws unless this result of `txid_status` shows that the transaction committed. */
-export function requireCommittedStatus(status: unknown): void {
-  if (status === 'aborted') throw transactionAborted();
-  if (status !== 'committed') throw namedError(DATABASE_UNAVAILABLE, 'PostgreSQL did not confirm the commit.');
 }
 
 /** PgBouncer reports a wrong password as a protocol violation. */
@@ -129,10 +127,6 @@ const DRIVER_ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /P6005|transactions running through Accelerate/,
     "Prisma Accelerate rejected the transaction, because it limits a transaction's timeout (P6005). Give this Prisma client a direct connection to PostgreSQL.",
-  ],
-  [
-    /could not locate the Query Engine|^(?=.*Unable to require\().*query_engine/is,
-    'Prisma could not load its query engine. Deploy the engine for this platform, or use engineType = "client" with Prisma 6.19 or later.',
   ],
   [
     /ENETUNREACH [\da-f]*:[\da-f]*:|ENOTFOUND db\.\w+\.supabase\.co/,
@@ -212,11 +206,7 @@ const SERVER_FAULT = /^(08|53|57P|58|XX|25P03)/;
 /** Translates a failed `COMMIT`. It is the handler's failure if a deferred constraint or a trigger rejected it. */
 export function toCommitError(error: unknown): Error {
   if (isAborted(error)) return transactionAborted();
-  const rejected = (message: string): Error => Object.assign(namedError('CommitRejected', message), { cause: error });
   const server = serverErrorOf(error);
-  if (server !== undefined && !SERVER_FAULT.test(server.code)) {
-    return rejected(`${server.message} (SQLSTATE ${server.code})`);
-  }
-  const reason = rejectedCommitInPrisma(fieldsOf(error));
-  return reason === undefined ? toUnavailable(error) : rejected(withoutQuoted(reason));
+  if (server === undefined || SERVER_FAULT.test(server.code)) return toUnavailable(error);
+  return Object.assign(namedError('CommitRejected', `${server.message} (SQLSTATE ${server.code})`), { cause: error });
 }

@@ -114,8 +114,7 @@ const exactSequence = (row: string): string =>
   `(case when left(${row}.holder, 2) = chr(92) || '=' then substr(split_part(${row}.holder, ' ', 1), 3)::numeric else ${row}.sequence end)`;
 
 /**
- * Creates the store. Every non-text parameter needs a cast, because the default engine of Prisma 5 and 6 declares
- * strings as `text`.
+ * Creates the store.
  *
  * @param schema A quoted identifier.
  */

@@ -7,15 +7,7 @@ import { anApplication, caught } from '../../../support/postgres/ambient/applica
 import type { SharedClient } from '../../../support/postgres/ambient/clients.ts';
 import { useServers } from '../../../support/postgres/conformance.ts';
 import { runSql } from '../../../support/postgres/fixture.ts';
-import {
-  OLDEST_DRIZZLE,
-  OLDEST_KYSELY,
-  OLDEST_PG,
-  oldest,
-  PRISMA_5,
-  PRISMA_6,
-  PRISMA_6_WITHOUT_RUST,
-} from './clients.ts';
+import { OLDEST_DRIZZLE, OLDEST_KYSELY, OLDEST_PG, oldest, PRISMA_6 } from './clients.ts';
 import { drizzleOnPostgresJs, postgresJs } from './postgres-js-clients.ts';
 
 const servers = useServers();
@@ -23,9 +15,7 @@ const CLIENTS: readonly SharedClient[] = [
   OLDEST_PG,
   OLDEST_DRIZZLE,
   OLDEST_KYSELY,
-  PRISMA_5,
   PRISMA_6,
-  PRISMA_6_WITHOUT_RUST,
   postgresJs(3),
   postgresJs(4),
   drizzleOnPostgresJs(3, oldest),

@@ -11,8 +11,6 @@ export const oldest = createRequire(join(import.meta.dirname, 'oldest/package.js
 /** Loads Prisma 6, or a driver that the other suites do not use. */
 export const others = createRequire(join(import.meta.dirname, 'others/package.json'));
 
-createRequire(import.meta.url)('../../../support/prisma-engine.cjs');
-
 type Untyped = ReturnType<typeof oldest>;
 
 /** One build of Prisma, for both the conformance cases and the ambient rules. */
@@ -48,24 +46,10 @@ function prismaBuild(name: string, connect: (config: PoolConfig) => Untyped): Pr
 
 const transactionOptions = { maxWait: 60_000, timeout: 60_000 };
 
-const withDefaultEngine = (name: string, load: NodeJS.Require): PrismaBuild =>
-  prismaBuild(name, ({ connectionString, max }) => {
-    const binaryPath = load.resolve('@prisma/client/runtime/query_engine_bg.postgresql.js');
-    const datasourceUrl = `${connectionString}&connection_limit=${max}`;
-    const { PrismaClient } = load('@prisma/client');
-    return new PrismaClient({ datasourceUrl, transactionOptions, __internal: { engine: { binaryPath } } });
-  });
-
-export const PRISMA_5 = withDefaultEngine('Prisma 5.11', oldest);
-export const PRISMA_6 = withDefaultEngine('Prisma 6.19', others);
-
-export const PRISMA_6_WITHOUT_RUST = prismaBuild(
-  'Prisma 6.19 with engineType = "client"',
-  ({ connectionString, max }) => {
-    const adapter = new (others('@prisma/adapter-pg').PrismaPg)({ connectionString, max, idleTimeoutMillis: 1000 });
-    return new (others('./node_modules/.prisma/without-rust').PrismaClient)({ adapter, transactionOptions });
-  },
-);
+export const PRISMA_6 = prismaBuild('Prisma 6.19 with engineType = "client"', ({ connectionString, max }) => {
+  const adapter = new (others('@prisma/adapter-pg').PrismaPg)({ connectionString, max, idleTimeoutMillis: 1000 });
+  return new (others('./node_modules/.prisma/without-rust').PrismaClient)({ adapter, transactionOptions });
+});
 
 const OldestPool: typeof Pool = oldest('pg').Pool;
 

@@ -1,6 +1,6 @@
-/** SQL handlers and routes on the default engine of Prisma 5 and 6, which `test/support/prisma-engine.cjs` runs as WebAssembly. */
+/** SQL handlers and routes on Prisma 6 with `engineType = "client"`. */
 import { describe, expect, it } from 'vitest';
-import { sqlStateOf, toUnavailable } from '../../../../lambda/extensions/postgres/transaction/errors.ts';
+import { sqlStateOf } from '../../../../lambda/extensions/postgres/transaction/errors.ts';
 import * as entry from '../../../../lambda/postgres.ts';
 import { anApplication, caught } from '../../../support/postgres/ambient/application.ts';
 import { COMMIT_CASES } from '../../../support/postgres/cases/commit.ts';
@@ -14,7 +14,7 @@ import { tagsOf } from '../../../support/postgres/deadline-tag.ts';
 import { type Cases, runSql, withFixture } from '../../../support/postgres/fixture.ts';
 import { describeMeaning, describePrismaMeaning } from '../ambient/meaning.ts';
 import { describeStrictLevel } from '../ambient/strict-level.ts';
-import { oldest, others, PRISMA_5, PRISMA_6, PRISMA_6_WITHOUT_RUST } from './clients.ts';
+import { others, PRISMA_6 } from './clients.ts';
 
 const servers = useServers();
 
@@ -45,17 +45,7 @@ const ENGINE_CASES = {
 
     const outcome = await f.send(f.db.handler(async (_event, { tx }) => void (await f.library.credit(tx, 'P0001', 1))));
 
-    expect(outcome).toMatchObject({ kind: 'failed', error: { name: 'CommitRejected', message: 'no "…"' } });
-  },
-
-  async 'does not trust an engine that reports a commit after rolling back'(f) {
-    const { db, client } = f.shared();
-    const engine = Object(client)._engine;
-    const send = engine.transaction.bind(engine);
-    engine.transaction = (action: string, ...rest: unknown[]) => send(action.replace('commit', 'rollback'), ...rest);
-
-    expect(await f.send(db.handler(f.credit))).toMatchObject({ kind: 'failed' });
-    expect(await f.payloads()).toEqual([]);
+    expect(outcome).toMatchObject({ kind: 'failed', error: { name: 'CommitRejected' } });
   },
 } satisfies Cases;
 
@@ -63,7 +53,6 @@ function pick<All extends Cases>(cases: All, ...titles: readonly (keyof All)[]):
   return Object.fromEntries(Object.entries(cases).filter(([title]) => titles.includes(title)));
 }
 
-// Together, these cases send each of Oncehook's statements with its string parameters declared as text.
 const STATEMENT_CASES = {
   ...COMMIT_CASES,
   ...ORDER_CASES,
@@ -71,11 +60,10 @@ const STATEMENT_CASES = {
   ...pick(CONNECTION_CASES, 'names a query that waits for the only connection, and never runs it'),
 };
 
-describe.each([
-  { build: PRISMA_5, cases: { ...ENGINE_CASES, ...STATEMENT_CASES } },
-  { build: PRISMA_6, cases: ENGINE_CASES },
-])('$build.name', ({ build, cases }) => {
-  for (const [title, test] of Object.entries(cases)) {
+describe(PRISMA_6.name, () => {
+  const build = PRISMA_6;
+
+  for (const [title, test] of Object.entries({ ...ENGINE_CASES, ...STATEMENT_CASES })) {
     it(title, { tags: tagsOf(title) }, () =>
       withFixture({ servers: servers(), port: servers().port, entry, library: build.library }, test),
     );
@@ -111,9 +99,9 @@ describe.each([
 
 it("Prisma 6 with read replicas reads the event's own writes, and rolls back those of $primary()", async () => {
   const { readReplicas } = others('@prisma/extension-read-replicas');
-  const { open } = PRISMA_6_WITHOUT_RUST;
+  const { open } = PRISMA_6;
   const { client: prisma, ...app } = await anApplication(servers(), {
-    ...PRISMA_6_WITHOUT_RUST,
+    ...PRISMA_6,
     open: (pool) => open(pool).$extends(readReplicas({ replicas: [open(pool)] })),
   });
   let count: unknown;
@@ -129,20 +117,6 @@ it("Prisma 6 with read replicas reads the event's own writes, and rolls back tho
   expect([count, await app.ids(), app.logs]).toEqual([1, [], []]);
 });
 
-describeMeaning(servers, PRISMA_5);
+describeMeaning(servers, PRISMA_6);
 describeStrictLevel(servers, PRISMA_6);
-for (const build of [PRISMA_5, PRISMA_6]) describePrismaMeaning(servers, build);
-
-// Build these errors from Prisma's error reference, because only the native engine, which these tests do not run, opens
-// its own connections.
-it.each([
-  ['Authentication failed against database server at `db`', 'P1000', 'rejected the credentials'],
-  ['Authentication failed against database server at `db`', undefined, 'rejected the credentials'],
-  ['Database `shop` does not exist', 'P1003', 'does not exist'],
-  ["Can't reach database server at `db:5432`", 'P1001', 'Cannot reach PostgreSQL (P1001)'],
-  ['Prisma Client could not locate the Query Engine for runtime "rhel-openssl-3.0.x".', undefined, 'engineType'],
-])('explains the initialization error "%s" with code %s', (message, code, advice) => {
-  const error = new (oldest('@prisma/client').Prisma.PrismaClientInitializationError)(message, '5.11.0', code);
-
-  expect(toUnavailable(error).message).toContain(advice);
-});
+describePrismaMeaning(servers, PRISMA_6);

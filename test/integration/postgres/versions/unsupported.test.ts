@@ -7,7 +7,7 @@ import { respondToError } from '../../../../lambda/extensions/postgres/route/res
 import { toUnavailable } from '../../../../lambda/extensions/postgres/transaction/errors.ts';
 import { ambient, fromDrizzle, fromKysely, fromPg, fromPostgresJs, fromPrisma } from '../../../../lambda/postgres.ts';
 import { summaryOf } from '../../../support/postgres/ambient/forwarded.ts';
-import { others, PRISMA_5 } from './clients.ts';
+import { others, PRISMA_6 } from './clients.ts';
 
 /** The errors for unsupported clients. No client in this file connects. */
 const URL = 'postgres://app:hunter2@127.0.0.1:9/shop?sslmode=disable';
@@ -16,7 +16,10 @@ const neon = others('@neondatabase/serverless');
 
 /** A real client that reports another version or provider. */
 const aPrismaClient = (members: object) =>
-  Object.assign(Object(PRISMA_5.library.share({ connectionString: URL, max: 1 }).client), members);
+  Object.assign(Object(PRISMA_6.library.share({ connectionString: URL, max: 1 }).client), members);
+
+/** The default client of Prisma 6. Its engine is not on npm, and is not loaded. */
+const aNativePrismaClient = () => new (others('@prisma/client').PrismaClient)({ datasourceUrl: URL });
 
 /** What the application's log shows when `run` fails while the database is being opened. */
 function loggedFor(run: () => unknown): string {
@@ -53,10 +56,7 @@ describe('an unsupported client', () => {
     [/Drizzle with the sqlite dialect: .* Use forward/, () => fromDrizzle(Object(drizzleSqlite(noRows)))],
     [/Kysely with the mysql dialect/, () => fromKysely(new Kysely({ dialect: new MysqlDialect({ pool: Object() }) }))],
     [/Prisma with the sqlite provider/, () => fromPrisma(aPrismaClient({ _activeProvider: 'sqlite' }))],
-    [
-      /Prisma 5\.10\. Upgrade to a version from 5\.11 to 7/,
-      () => fromPrisma(aPrismaClient({ _clientVersion: '5.10.2' })),
-    ],
+    [/native engine\. Use the driver adapter @prisma\/adapter-pg/, () => fromPrisma(aNativePrismaClient())],
     [/Prisma 9\.0\.0\. Use a version/, () => ambient(aPrismaClient({ _clientVersion: '9.0.0', _executeRequest: 0 }))],
     [/takes a pg Pool.* use fromPostgresJs/, () => fromPg(others('postgres').default(URL))],
     [/fromPostgresJs takes the sql function.*received BoundPool/, () => fromPostgresJs(Object(new Pool()))],
