@@ -1,6 +1,6 @@
 /** Lists the bodies that are stored apart from records: in history, and in the bucket of bodies. */
 import { HISTORY } from '../../lambda/contract.ts';
-import { epochMs } from '../../lambda/core/time.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { partitionsOf } from '../../lambda/extensions/history/records/timeline.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
 import type { HistoryServices } from './event-services.ts';
@@ -12,6 +12,10 @@ export interface BodyPlace {
   readonly source: string;
   /** Whether it is in the bucket of bodies, to which queue messages point. */
   readonly isQueued: boolean;
+  /** The short hash of its bytes. Only a key in the bucket has it. */
+  readonly hash?: string | undefined;
+  /** Only an ID in history has it. */
+  readonly receivedAt?: EpochMs;
 }
 
 const KEYS_PER_QUERY = 1000;
@@ -20,17 +24,21 @@ const KEYS_PER_QUERY = 1000;
 export async function listBodies({ history }: HistoryServices): Promise<readonly BodyPlace[]> {
   const places: BodyPlace[] = [];
   // This reverses `objectPrefixOf`.
-  const add = (id: string, isQueued: boolean) =>
-    places.push({ id, isQueued, source: id.slice(0, id.lastIndexOf('/')).replace('/tenant-', '/') });
+  const add = (id: string, place: Omit<BodyPlace, 'id' | 'source'>) =>
+    places.push({ ...place, id, source: id.slice(0, id.lastIndexOf('/')).replace('/tenant-', '/') });
   async function read(partition: string): Promise<void> {
     for (let from: string | undefined = '0'; from !== undefined;) {
       const page = await history.query({ index: HISTORY.timeIndex, partition, from, limit: KEYS_PER_QUERY });
-      for (const { key } of page) add(key, false);
+      for (const { key } of page)
+        add(key, { isQueued: false, receivedAt: epochMs(Number(/(\d+)-\w+$/.exec(key)?.[1])) });
       from = page.length < KEYS_PER_QUERY ? undefined : `${page.at(-1)?.position}0`;
     }
   }
   await Promise.all(partitionsOf('bodies').map(read));
-  for (const key of await history.queuedBodies.list()) if (/\/[\da-f]{64}$/.test(key)) add(key, true);
+  for (const key of await history.queuedBodies.list()) {
+    const [, hash] = /\/([\da-f]{16})[\da-f]{48}$/.exec(key) ?? [];
+    if (hash !== undefined) add(key, { isQueued: true, hash });
+  }
   return places;
 }
 
