@@ -34,7 +34,7 @@ export async function checkBackfill(
   for await (const { events, examined, cursor } of searchHistory(services, { status: 'ignored', hidesProbes: true })) {
     for (const { record } of events) {
       const source = withoutTenant(splitKey(record.key).source);
-      const addTo = (found: TypesBySource) => found.set(source, [...(found.get(source) ?? []), record.types[0]]);
+      const addTo = (found: TypesBySource) => found.getOrInsert(source, []).push(record.types[0]);
       addTo(ignored);
       const deployed = sources?.get(source);
       const hasNoRule =
@@ -70,7 +70,7 @@ export async function checkBackfill(
 }
 
 /** The type of each event. */
-type TypesBySource = Map<string, readonly string[]>;
+type TypesBySource = Map<string, string[]>;
 
 const countEach = (types: readonly string[]): string =>
   printable([...new Set(types)].map((type) => `${type}: ${types.filter((each) => each === type).length}`).join(', '));

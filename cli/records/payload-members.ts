@@ -73,10 +73,8 @@ export function byParts<Result>(
 ): (event: unknown) => readonly Result[] {
   let previous: { readonly event: unknown; readonly results: readonly Result[] } | undefined;
   const ofMembers = new Map<string, (member: unknown) => readonly Result[]>();
-  function searchMember([name, member]: readonly [string, unknown]): readonly Result[] {
-    const ofMember = ofMembers.getOrInsertComputed(name, () => byParts(depth - 1, (part) => search({ [name]: part })));
-    return ofMember(member);
-  }
+  const searchMember = ([name, member]: readonly [string, unknown]): readonly Result[] =>
+    ofMembers.getOrInsertComputed(name, () => byParts(depth - 1, (part) => search({ [name]: part })))(member);
   return (event) => {
     if (previous === undefined || previous.event !== event) {
       const members = depth > 0 && isRecord(event) ? Object.entries(event) : [];

@@ -46,13 +46,13 @@ export function findPatches(folders: readonly string[]): (name: string) => boole
     .filter(existsSync)
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }));
   return (name) => {
-    const pattern = name.replaceAll(/[^\w/@-]/g, '\\$&');
+    const pattern = RegExp.escape(name);
     // A key of `patchedDependencies`, or Yarn's `patch:` protocol.
     const setting = new RegExp(
       `[\\s"']${pattern}(@[^:"']*)?["']?\\s*:\\s*["']?[^\\s"']+\\.(patch|diff)\\b|patch:${pattern}@`,
     );
     // `patch-package` names a file `@scope+name+1.0.0.patch`, and begins it with `parent++` for a nested package.
-    const file = new RegExp(`(^|/|\\+\\+)${pattern.replace('/', '\\+')}\\+\\d`);
+    const file = new RegExp(`(^|/|\\+\\+)${RegExp.escape(name.replace('/', '+'))}\\+\\d`);
     return setting.test(settings) || files.some((each) => file.test(each));
   };
 }

@@ -28,10 +28,8 @@ export function createEarlierVersions(): EarlierVersions {
   return {
     add(changes, lock) {
       for (const { partition, table, key, old } of changes) {
-        const items = partitions.get(partition) ?? new Map();
-        const versions = items.get(key) ?? [];
+        const versions = partitions.getOrInsertComputed(partition, () => new Map()).getOrInsert(key, []);
         if (versions.at(-1)?.epoch !== epoch) versions.push({ table, key, old, epoch });
-        partitions.set(partition, items.set(key, versions));
       }
       if (lock !== undefined) releasedAt.set(lock, ++epoch);
     },

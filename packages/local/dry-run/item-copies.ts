@@ -87,12 +87,8 @@ export function createItemCopies({ tables, own, read, refusals }: CopyOptions): 
   }
 
   const started = new Map<string, Promise<void>>();
-  function onceFor(what: readonly unknown[], task: () => Promise<void>): Promise<void> {
-    const id = JSON.stringify(what);
-    const running = started.get(id) ?? task();
-    started.set(id, running);
-    return running;
-  }
+  const onceFor = (what: readonly unknown[], task: () => Promise<void>): Promise<void> =>
+    started.getOrInsertComputed(JSON.stringify(what), () => task());
 
   const keyOf = (table: string, item: WireItem): WireItem =>
     Object.fromEntries(

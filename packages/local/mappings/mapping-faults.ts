@@ -52,8 +52,7 @@ export function createMappingFaults(): {
       },
     },
     injectorOf({ logicalId, functionKey, from }) {
-      const counts = moments.get(logicalId) ?? none();
-      moments.set(logicalId, counts);
+      const counts = moments.getOrInsertComputed(logicalId, none);
       return {
         shouldInject(kind) {
           counts[kind] += 1;

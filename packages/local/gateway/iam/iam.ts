@@ -61,11 +61,7 @@ export function createIam(location: StackLocation, onDenial: (denial: Denial) =>
 
   function verdictOn(role: FunctionRole, { action, resource }: Access, context: Context): Verdict {
     const key = JSON.stringify([role.functionKey, action, resource, context]);
-    const known = verdicts.get(key);
-    if (known !== undefined) return known;
-    const verdict = evaluate(role, location, action, resource, context);
-    verdicts.set(key, verdict);
-    return verdict;
+    return verdicts.getOrInsertComputed(key, () => evaluate(role, location, action, resource, context));
   }
 
   return {
@@ -100,7 +96,7 @@ export function createIam(location: StackLocation, onDenial: (denial: Denial) =>
       const role = roles.get(functionKey);
       const verdict = role === undefined ? 'ImplicitlyDenied' : verdictOn(role, access, context);
       if (verdict === 'Allowed') {
-        if (!used.has(key)) used.set(key, access);
+        used.getOrInsert(key, access);
         return undefined;
       }
       denied.set(key, access);

@@ -15,10 +15,7 @@ export const textsOf = (value: unknown): readonly string[] =>
 
 /** Matches an IAM pattern, in which `*` matches any text and `?` matches one character. */
 export function matches(pattern: string, text: string): boolean {
-  const expression = pattern
-    .replaceAll(/[.+^${}()|[\]\\]/g, '\\$&')
-    .replaceAll('*', '.*')
-    .replaceAll('?', '.');
+  const expression = RegExp.escape(pattern).replaceAll('\\*', '.*').replaceAll('\\?', '.');
   return new RegExp(`^${expression}$`, 's').test(text);
 }
 

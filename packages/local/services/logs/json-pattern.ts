@@ -87,7 +87,7 @@ function readComparison(sign: string | undefined, operand: Token = {}): ((value:
   if (!Number.isNaN(number)) return compareNumber(sign, number);
   const text = quoted?.replaceAll(/\\(.)/g, '$1') ?? word;
   if (text === undefined) return undefined;
-  const form = new RegExp(`^${text.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`, 's');
+  const form = new RegExp(`^${RegExp.escape(text).replaceAll('\\*', '.*')}$`, 's');
   if (sign === '=') return (value) => form.test(String(value));
   return sign === '!=' ? (value) => !form.test(String(value)) : undefined;
 }

@@ -64,10 +64,7 @@ function pointsOf(
   const periods = new Map<number, number[]>();
   for (const { atMs, value } of values) {
     if (atMs < start || atMs >= to) continue;
-    const n = Math.floor((atMs - start) / periodMs);
-    const before = periods.get(n);
-    if (before === undefined) periods.set(n, [value]);
-    else before.push(value);
+    periods.getOrInsert(Math.floor((atMs - start) / periodMs), []).push(value);
   }
   return [...periods]
     .sort(([one], [other]) => one - other)

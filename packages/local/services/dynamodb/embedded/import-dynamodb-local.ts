@@ -1,5 +1,5 @@
 /** Imports the SQLite file of DynamoDB Local, in which release f4b8760 kept the tables of a `--data` folder. */
-import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -32,13 +32,12 @@ const TABLES = `
  */
 export function importDynamoDbLocal(file: string, run: Run): string {
   // Open a copy of the database, because SQLite modifies the file when it recovers from a crash.
-  const folder = mkdtempSync(join(tmpdir(), 'oncehook-import-'));
-  let database: DatabaseSync | undefined;
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'oncehook-import-'));
   try {
     for (const suffix of ['', '-journal']) {
-      if (existsSync(file + suffix)) copyFileSync(file + suffix, join(folder, `copy${suffix}`));
+      if (existsSync(file + suffix)) copyFileSync(file + suffix, join(folder.path, `copy${suffix}`));
     }
-    database = new DatabaseSync(join(folder, 'copy'));
+    using database = new DatabaseSync(join(folder.path, 'copy'));
     const { imported, skipped } = copyTables(database, run);
     const conflicts = skipped === 0 ? '' : ` Skipped ${skipped} that the folder has in a newer version.`;
     return `Imported ${imported} items from ${file}, which is unchanged and no longer used.${conflicts}`;
@@ -46,9 +45,6 @@ export function importDynamoDbLocal(file: string, run: Run): string {
     throw new UserError(
       `Cannot import ${file}: ${oneLine(error)}. Nothing was changed. To start without its data, move it out of the folder.`,
     );
-  } finally {
-    database?.close();
-    rmSync(folder, { recursive: true });
   }
 }
 
