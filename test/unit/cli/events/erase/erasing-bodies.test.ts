@@ -18,7 +18,8 @@ const forget = (m: Shop, S: string) =>
 /** A mailer whose source `batch` queues every entry. */
 async function aQueuedBatch(more: { readonly history?: false; readonly provider?: AnyPreset } = {}): Promise<Shop> {
   const m = await anUntaggedMailer();
-  const on = { paid: async () => {}, failing: () => Promise.reject(new Error('down')) };
+  const broken = () => Promise.reject(new Permanent('no such plan'));
+  const on = { paid: async () => {}, failing: () => Promise.reject(new Error('down')), broken };
   const tags = ({ body }: { readonly body: unknown }) => [Object(body).customer];
   const batch = { provider: shopPreset({ batch: '$' }), on, process: 'queued', ...more } as const;
   m.deploySources(defineSources({ batch: more.history === false ? batch : { ...batch, tags } }));
@@ -62,6 +63,18 @@ describe('the bucket of bodies', () => {
 
     expect([code, notes]).toEqual([2, expect.stringContaining('the unfinished event batch c may need it')]);
     expect(await m.placesOf(ANN)).toContain('bucket');
+  });
+
+  it('loses the batch of a parked entry while an unrelated event is queued', async () => {
+    const m = await aQueuedBatch();
+    await deliver(m, [{ ...ann, type: 'broken' }, padded(other('b'))]);
+    await m.deliverBatch([other('c')]);
+
+    const { code, notes } = await m.run(erase('--tag cus_ann'));
+    await m.pass(1);
+
+    expect(notes).not.toContain('shares its ID');
+    expect([code, await m.placesOf(ANN), (await statesIn(m))['batch#c']]).toEqual([0, [], 'processed']);
   });
 
   const second = padded({ ...other('c'), customer: 'cus_second' });
