@@ -1,5 +1,6 @@
 /** What an operator has parked on purpose is redriven only by a command that names it. */
 import { describe, expect, it } from 'vitest';
+import { Permanent } from '../../../../lambda/oncehook.ts';
 import { aMailer } from '../../../support/history/a-mailer.ts';
 
 async function aParkedFraud(kind: 'event' | 'message') {
@@ -40,4 +41,20 @@ describe.each(['event', 'message'] as const)('the %s that an operator has parked
 
     expect(await p.redrive(selection)).toMatchObject({ code: 0, applied: 1 });
   });
+});
+
+it('advises --id for a message that was parked again, because it keeps its first reason', async () => {
+  const m = await aMailer();
+  m.api.fail(() => new Permanent('the address was rejected'));
+  await m.pay('e1').then(m.consume);
+  await m.run('events park ledger e1 --messages --reason fraud --yes');
+  m.api.recover();
+
+  const { notes } = await m.run('dlq redrive --queue outbox --all');
+  const { code } = await m.run('dlq redrive --queue outbox --id ledger#e1#1');
+  await m.pass(10);
+
+  expect(notes).toContain('1 skipped as parked by an operator (redrive each with --id)');
+  expect(notes).not.toContain('--because');
+  expect([code, m.api.sent]).toEqual([0, ['ledger#e1#1']]);
 });
