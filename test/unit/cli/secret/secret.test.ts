@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { Deployment } from '../../../../cli/aws/deployment.ts';
 import { decodeLocalState } from '../../../../cli/base/local-state.ts';
 import { MAX_VALUE_BYTES } from '../../../../cli/secret/secret-lists.ts';
-import { defineSources, forward, stripe } from '../../../../lambda/oncehook.ts';
 import { aSecretStore } from '../../../support/cli/a-secret-store.ts';
 import { anOperator } from '../../../support/cli/an-operator.ts';
 
@@ -31,6 +30,7 @@ const deploymentWith =
       sources: async () => undefined,
       secrets: async () => store,
       apiKeys: async () => store,
+      inspection: async () => ({ workEnvironment: async () => ({ ONCEHOOK_SECRET_app: 'arn' }) }),
       metrics: async () => ({
         read: async (queries: readonly { name: string }[]) =>
           metrics instanceof Error ? Promise.reject(metrics) : queries.map(({ name }) => metrics[name] ?? []),
@@ -192,16 +192,13 @@ describe('a new secret', () => {
     expect(noted[0]).toContain('a new API version must keep this source');
   });
 
-  it('is rejected if it is meant for forward rather than for a source, and the error says where to store it', async () => {
-    const on = { '*': forward('https://app.example.com/hook', { secret: 'app' }) };
-    const operator = anOperator({
-      readLocalState: () => STATE,
-      openDeployment: deploymentWith(aSecretStore()),
-      loadSources: async () => defineSources({ stripe: { provider: stripe(), on } }),
-    });
+  it('says where to store a key of the secrets prop', async () => {
+    const { code, noted } = await secret(['set', 'app']);
 
-    expect(await operator.run('secret', 'set', 'app')).toBe(1);
-    expect(operator.noted.at(-1)).toMatch(/app is a key .*\.oncehook\/secrets\.json.*Secrets Manager/);
+    expect([code, noted]).toEqual([
+      1,
+      [expect.stringMatching(/app is a key .*\.oncehook\/secrets\.json.*Secrets Manager/)],
+    ]);
   });
 
   it('is rejected for a source that is not declared', async () => {
@@ -486,6 +483,7 @@ describe('the API key for reconciliation', () => {
           sources: async () => undefined,
           secrets: async () => signing,
           apiKeys: async () => apiKeys,
+          inspection: async () => ({ workEnvironment: async () => ({}) }),
         }) as unknown as Deployment,
     });
     const code = await operator.run('secret', 'set', `reconcile:${source}`);
