@@ -22,8 +22,12 @@ const MISREAD_ESM = /ERR_REQUIRE_CYCLE_MODULE|is a CommonJS module|does not prov
 export const OWN_FILES =
   "If the code reads your own files, such as templates, check that bundling.copyFiles has them, and open them by their paths from the project's root.";
 
-/** Returns the lines that say how to fix an error of the load check. */
-export function fixFor(job: BundleJob, thrown: Thrown): readonly string[] {
+/**
+ * Returns the lines that say how to fix an error of the load check.
+ *
+ * @param thrower The package that threw, if the application only imported it or its dependent.
+ */
+export function fixFor(job: BundleJob, thrown: Thrown, thrower: string | undefined): readonly string[] {
   const { environment, bundling } = job;
   const { problem, library } = thrown;
   const options = environment['NODE_OPTIONS'] ?? '';
@@ -62,6 +66,13 @@ export function fixFor(job: BundleJob, thrown: Thrown): readonly string[] {
     if (problem.includes("'/opt/")) return ['Add the layer that contains this file to the layers prop.'];
     return problem.includes('Cannot find module') ? ['To bundle a module, import it by a literal path.'] : others;
   }
+  const guide = 'node_modules/oncehook/docs/guides/bundling.md#environment-variables-from-a-secret';
+  if (thrower !== undefined && library !== 'config') {
+    return [
+      `The package ${thrower}${thrower === library ? '' : `, which ${library} needs,`} throws when it is imported. It may not support Node.js ${process.versions.node}, so upgrade ${library}.`,
+      `If it reads process.env at import, see ${guide}.`,
+    ];
+  }
   const late = Object.keys(environment).filter((name) => environment[name] === null);
   return [
     `Synthesis imports the entry with the literal values of \`environment\`. These exist only after deployment: ${[...late, 'secret() values', 'table names'].join(', ')}.`,
@@ -70,7 +81,7 @@ export function fixFor(job: BundleJob, thrown: Thrown): readonly string[] {
     "  const getClient = async () => (client ??= new Client(await secret('apiKey')));",
     'If your application reads process.env at import, fill it in the handler and then import() the application:',
     "  Object.assign(process.env, JSON.parse(await secret('env')));",
-    'See node_modules/oncehook/docs/guides/bundling.md#environment-variables-from-a-secret.',
+    `See ${guide}.`,
     OWN_FILES,
     ...(library === 'config' ? ['Use JSON files, because config may not find the parser of another format.'] : []),
   ];
