@@ -188,3 +188,46 @@ it('explains NAME, and that a repair must be written and deployed first', async 
   await expectMain(page).toMatch(/First write .* repairs, and deploy .* Replace NAME with/);
   await audit(page, 'correct');
 });
+
+it('keeps what is typed over the date of the From filter, outside UTC', async () => {
+  const page = await openMailer(browser, await aMailer(), 'events?from=2026-03-04T01:30Z');
+  const from = page.getByLabel('From');
+  await expect.poll(() => from.inputValue()).toBe('2026-03-04T10:30');
+
+  await from.pressSequentially('01082027', { delay: 50 });
+
+  expect(await from.inputValue()).toBe('2027-01-08T10:30');
+  expect(decodeURIComponent(page.url())).toContain('from=2027-01-08T01:30Z');
+});
+
+it('names the filter that hides the event with an exact ID', async () => {
+  const page = await openMailer(browser, await aParkedEvent(), 'events?status=processed');
+
+  await search(page, 'e1');
+
+  await expectMain(page).toContain('This search is limited to status: processed.');
+  await audit(page, 'filtered-search');
+  await click(page, 'Search without filters');
+  await expectIds(page).toBe('e1');
+});
+
+it('still leads from page 3 to page 2 after opening an event and going back', async () => {
+  const m = await aMailer();
+  for (let n = 0; n < 101; n += 1) {
+    await m.pay(`e${n}`);
+    m.clock.advance(1000);
+  }
+  const page = await openMailer(browser, m, 'events');
+  for (const first of [/^e100 /, /^e50 /]) {
+    await expectIds(page).toMatch(first);
+    await click(page, 'Next');
+  }
+  await click(page, 'e0');
+  await expectMain(page).toContain('Timeline');
+
+  await page.goBack();
+
+  await expectText(page.locator('.card-foot')).toBe('1 event Previous Next');
+  await click(page, 'Previous');
+  await expectIds(page).toMatch(/^e50 /);
+});

@@ -9,8 +9,11 @@ function toLocalTime(iso: string): string {
   return Number.isNaN(localMs) ? '' : new Date(localMs).toISOString().slice(0, 16);
 }
 
-/** Converts a local time to UTC without seconds, so that the To filter includes its whole minute. */
-const toUtcMinute = (local: string): string => `${new Date(local).toISOString().slice(0, 16)}Z`;
+type Field = HTMLInputElement | HTMLSelectElement;
+
+/** A field's value in the URL. A time has no seconds, so that the To filter includes its whole minute. */
+const queryValueOf = ({ type, value }: Field): string =>
+  type === 'datetime-local' && value !== '' ? `${new Date(value).toISOString().slice(0, 16)}Z` : value.trim();
 
 /** The fields are uncontrolled, so that a live update does not reset what the operator is typing. */
 export function Filters({ session, query }: ViewProps): VNode {
@@ -18,19 +21,13 @@ export function Filters({ session, query }: ViewProps): VNode {
   useLayoutEffect(() => {
     for (const field of container.current?.querySelectorAll<HTMLInputElement>('[name]') ?? []) {
       const value = query[field.name] ?? '';
-      const shown = field.type === 'datetime-local' ? toLocalTime(value) : value;
-      if (field.value !== shown) field.value = shown;
+      // Not every local time converts back to itself, and the year 0002 is on the way to 2027.
+      if (queryValueOf(field) !== value) field.value = field.type === 'datetime-local' ? toLocalTime(value) : value;
     }
   }, [query]);
 
-  function apply({
-    currentTarget: { name, type, value },
-  }: {
-    readonly currentTarget: HTMLInputElement | HTMLSelectElement;
-  }): void {
-    const isTime = type === 'datetime-local' && value !== '';
-    navigate('events', { ...query, cursor: undefined, [name]: isTime ? toUtcMinute(value) : value.trim() });
-  }
+  const apply = ({ currentTarget: field }: { readonly currentTarget: Field }): void =>
+    navigate('events', { ...query, cursor: undefined, [field.name]: queryValueOf(field) });
 
   return (
     <div class="filters" ref={container}>

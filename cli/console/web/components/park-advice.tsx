@@ -2,25 +2,30 @@
 import type { VNode } from 'preact';
 import type { EventRow } from '../../../base/views.ts';
 import { linkToSection, parkSection } from '../../../records/park-section.ts';
+import { useKept } from '../use-kept.ts';
+import { useResource } from '../use-resource.ts';
 
 /** The page's Markdown, which `build-web.ts` supplies. */
 declare const PARKED_PAGE_TEXT: string;
 
-type Props = Pick<EventRow, 'parkReason' | 'lastError' | 'eventId'>;
+type Props = Pick<EventRow, 'parkReason' | 'lastError' | 'eventId'> & { readonly place?: string };
 
 /** It renders only the Markdown that this page uses. */
-export function ParkAdvice({ parkReason, lastError, eventId }: Props): VNode | null {
+export function ParkAdvice({ parkReason, lastError, eventId, place = eventId }: Props): VNode | null {
+  const [isOpen, setOpen] = useKept(`advice for ${place}`);
+  const page = useResource<string>(isOpen ? 'api/parked-page' : undefined).data;
   const section = parkSection(parkReason ?? '', lastError, eventId);
   const text = PARKED_PAGE_TEXT.split(/^#{2,3} /m).find((each) => each.startsWith(`\`${section}\`\n`));
   if (text === undefined) return null;
   return (
-    <details class="park-advice">
+    <details class="park-advice" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
         How to resolve <code>{section}</code>
       </summary>
       {text.trim().split('\n\n').slice(1).map(renderBlock)}
       <p class="muted">
-        The example's event is <code>evt_2</code>. For this section's links, open <code>{linkToSection(section)}</code>.
+        The example's event is <code>evt_2</code>. For this section's links, open{' '}
+        <code>{linkToSection(section, page)}</code>.
       </p>
     </details>
   );

@@ -1,8 +1,8 @@
 import type { ComponentChildren, VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import type { EventRow } from '../../../base/views.ts';
 import { plural, visible } from '../format.ts';
 import type { ErrorGroup } from '../group-by-error.ts';
+import { useKept } from '../use-kept.ts';
 import { ParkAdvice } from './park-advice.tsx';
 
 const COLLAPSED_ROWS = 5;
@@ -16,6 +16,7 @@ interface Props<Row extends EventRow> extends ErrorGroup<Row> {
 
 /** Parked events or messages that share an error. */
 export function ParkedGroup<Row extends EventRow>({
+  id,
   title,
   location,
   reason,
@@ -24,7 +25,7 @@ export function ParkedGroup<Row extends EventRow>({
   table,
   children,
 }: Props<Row>): VNode {
-  const [isExpanded, setExpanded] = useState(false);
+  const [isExpanded, setExpanded] = useKept(`all of ${noun} ${id}`);
   const [first] = events;
   return (
     <article class="card">
@@ -44,7 +45,7 @@ export function ParkedGroup<Row extends EventRow>({
         </div>
         <div class="row">{children}</div>
       </div>
-      {first !== undefined && <ParkAdvice {...first} />}
+      {first !== undefined && <ParkAdvice {...first} place={`${noun} ${id}`} />}
       {table(isExpanded ? events : events.slice(0, COLLAPSED_ROWS))}
       {events.length > COLLAPSED_ROWS && (
         <div class="card-foot">

@@ -68,15 +68,16 @@ export function MessageButtons({
         title={hintFor(session)}
         onClick={() => onChoose(messageAction(kind, ids))}
       >
-        {label} {ids.length === 1 ? 'message' : 'messages'}
-        {chosen.every(({ mayBeQueued }) => mayBeQueued === true) && ' again'}
+        {chosen.every(({ mayBeQueued }) => mayBeQueued === true)
+          ? 'Stop any queued redrive'
+          : `${label} ${ids.length === 1 ? 'message' : 'messages'}`}
       </button>
     );
   }
   return (
     <>
       {button('park', 'Park', ({ status, mayBeQueued }) => mayBeQueued === true || !SETTLED.includes(status))}
-      {button('retry', 'Retry', ({ status }) => status === 'failed')}
+      {button('retry', 'Retry', ({ status, wasPaused }) => status === 'failed' && wasPaused !== true)}
     </>
   );
 }

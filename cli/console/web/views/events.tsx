@@ -11,6 +11,7 @@ import { AllWaitingButtons } from '../components/waiting-actions.tsx';
 import { plural, visible } from '../format.ts';
 import { type Query, withQuery } from '../request.ts';
 import { href, navigate, type ViewProps } from '../route.ts';
+import { useKept } from '../use-kept.ts';
 import { type Resource, useResource } from '../use-resource.ts';
 
 /** The filters of the buttons for all waiting events or messages. A search has them if it found a tag with a failed message. */
@@ -48,27 +49,22 @@ function useSearch(query: Query, refreshMs: number | undefined): Resource<EventP
   return { ...current, isPaused };
 }
 
-/** The operator's choice of live updates, which outlasts the view. */
-let chosenLive: boolean | undefined;
+/** The cursor before each page, by the page's URL. A cursor leads only forward. */
+const previous = new Map<string, string | undefined>();
 
 export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
-  const { q } = filters;
+  const { q, ...others } = filters;
+  const otherFilters = Object.entries(others).map((filter) => filter.join(': '));
   const isFiltered = Object.keys(filters).length > 0;
   // Without history, each refresh is a billed scan of the inbox.
-  const [isLive, setLive] = useState(chosenLive ?? (session.isLocal || session.hasHistory));
+  const [isLive, setLive] = useKept('live', session.isLocal || session.hasHistory);
   const page = useSearch(query, isLive ? session.refreshMs : undefined);
-  const [showsFilters, setShowsFilters] = useState(Object.keys(filters).some((name) => name !== 'q'));
-  // A cursor leads only to the next page, so remember each page's predecessor in order to page backward.
-  const previous = useRef(new Map<string | undefined, string | undefined>()).current;
-
-  function switchLive(): void {
-    chosenLive = !isLive;
-    setLive(chosenLive);
-  }
+  const [showsFilters, setShowsFilters] = useState(otherFilters.length > 0);
+  const here = href('events', { ...filters, cursor });
 
   function goForward(): void {
-    previous.set(page.data?.cursor, cursor);
+    previous.set(href('events', { ...filters, cursor: page.data?.cursor }), cursor);
     navigate('events', { ...filters, cursor: page.data?.cursor });
   }
 
@@ -92,7 +88,7 @@ export function Events({ session, query }: ViewProps): VNode {
       >
         Filters
       </button>
-      <button type="button" class="live" aria-pressed={isLive} onClick={switchLive}>
+      <button type="button" class="live" aria-pressed={isLive} onClick={() => setLive(!isLive)}>
         Live updates
       </button>
     </>
@@ -142,6 +138,16 @@ export function Events({ session, query }: ViewProps): VNode {
             if (next !== undefined)
               return <Empty title="No matches on this page">Select Next to keep searching.</Empty>;
             if (cursor !== undefined) return <Empty title="No more events" />;
+            if (q !== undefined && otherFilters.length > 0)
+              return (
+                <Empty title="No matching events">
+                  This search is limited to <code>{visible(otherFilters.join(', '))}</code>.
+                  <br />
+                  <button type="button" class="small" onClick={() => navigate('events', { q })}>
+                    Search without filters
+                  </button>
+                </Empty>
+              );
             if (isFiltered)
               return (
                 <Empty title="No matching events">
@@ -173,9 +179,9 @@ export function Events({ session, query }: ViewProps): VNode {
               type="button"
               class="small"
               disabled={cursor === undefined}
-              onClick={() => navigate('events', { ...filters, cursor: previous.get(cursor) })}
+              onClick={() => navigate('events', { ...filters, cursor: previous.get(here) })}
             >
-              {cursor === undefined || previous.has(cursor) ? 'Previous' : 'First page'}
+              {cursor === undefined || previous.has(here) ? 'Previous' : 'First page'}
             </button>
             <button type="button" class="small" disabled={page.data?.cursor === undefined} onClick={goForward}>
               Next
