@@ -102,7 +102,7 @@ export function packageManifest() {
           .map(([subpath, module]) => [subpath.slice(2), [typesOf(module)]]),
       ),
     },
-    peerDependencies: { 'aws-cdk-lib': `^${OLDEST_CDK}`, constructs: '^10.4.2', esbuild: '>=0.25' },
+    peerDependencies: { 'aws-cdk-lib': `^${OLDEST_CDK}`, constructs: '^10.5.0', esbuild: '>=0.25' },
     peerDependenciesMeta: { esbuild: { optional: true } },
   };
 }

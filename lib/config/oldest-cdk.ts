@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 
 /** The oldest `aws-cdk-lib` that the tests run with. */
-export const OLDEST_CDK = '2.180.0';
+export const OLDEST_CDK = '2.280.0';
 
 /**
  * The app's version of `aws-cdk-lib`. An old version silently drops props that it does not know, leaving the stack

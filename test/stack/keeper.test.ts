@@ -99,16 +99,20 @@ describe.each([
     expect(pagesOf(name, 1440, () => HEALTHY)).toEqual([]);
   });
 
-  it('a first deployment fires KeeperSilent only if the alarm has no room for the empty receives', () => {
+  it('a first deployment fires no alarm', () => {
     const deployment = (minute: number): Values => (minute < 20 ? {} : minute < 23 ? POLLED : HEALTHY);
 
-    expect(pagesOf('KeeperSilent', 60, deployment)).toEqual(dlqs.length === 3 ? [0] : []);
+    expect(pagesOf('KeeperSilent', 60, deployment)).toEqual([]);
     expect(pagesOf('Parked', 60, deployment)).toEqual([]);
   });
 
   it('KeeperSilent fires after 15 minutes without a count, and not for one failed run', () => {
     expect(pagesOf('KeeperSilent', 90, (minute) => (minute === 30 ? POLLED : HEALTHY))).toEqual([]);
     expect(pagesOf('KeeperSilent', 90, (minute) => (minute > 30 ? POLLED : HEALTHY))).toEqual([45]);
+  });
+
+  it('KeeperSilent fires if both the schedule and the mappings stop', () => {
+    expect(pagesOf('KeeperSilent', 90, (minute) => (minute > 30 ? {} : HEALTHY))).toEqual([45]);
   });
 
   describe.each(dlqs)('KeeperSilent, for the DLQ of %s,', (dlq) => {

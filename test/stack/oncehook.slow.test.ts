@@ -83,6 +83,6 @@ describe('the Oncehook construct', () => {
 });
 
 it('an unsupported CDK version is rejected with the upgrade command', () => {
-  expect(cdkProblems('2.179.1')).toEqual(['aws-cdk-lib 2.179.1 is too old: npm install aws-cdk-lib@^2.180.0']);
+  expect(cdkProblems('2.279.1')).toEqual(['aws-cdk-lib 2.279.1 is too old: npm install aws-cdk-lib@^2.280.0']);
   for (const version of [OLDEST_CDK, '2.1000.0', cdkVersion()]) expect(cdkProblems(version)).toEqual([]);
 });

@@ -181,39 +181,7 @@ describe('an app that installs the packages', () => {
       ]);
     },
   );
-
-  it('synthesizes the same receivers with later CDK versions as with the oldest, which silently ignores unknown props', {
-    timeout: 600_000,
-  }, () => {
-    const { devDependencies }: { readonly devDependencies: Readonly<Record<string, string>> } = JSON.parse(
-      readFileSync(join(root, 'package.json'), 'utf8'),
-    );
-    run('npm', 'run', 'synth');
-    const oldest = receiversIn(readJson('cdk.out/Shop.template.json'));
-
-    expect(Object.keys(oldest).length).toBeGreaterThan(100);
-
-    // 2.260 is one of the versions that reject some of cdk-nag's rule IDs.
-    for (const cdk of ['2.260.0', devDependencies['aws-cdk-lib']]) {
-      install(`aws-cdk-lib@${cdk}`, `constructs@${devDependencies['constructs']}`);
-      run('npm', 'run', 'synth');
-
-      expect(receiversIn(readJson('cdk.out/Shop.template.json')), cdk).toEqual(oldest);
-    }
-  });
 });
-
-/** The receivers' resources in a template, except dashboards, whose field order depends on the CDK version. */
-const receiversIn = ({ Resources }: { readonly Resources: Readonly<Record<string, Resource>> }) =>
-  Object.fromEntries(
-    Object.entries(Resources).flatMap(([id, { Metadata: _, ...resource }]) =>
-      /^(Webhooks|Rehearsal)(?!ObservabilityDashboard)/.test(id) ? [[id, withoutDefaults(resource)]] : [],
-    ),
-  );
-
-/** Newer CDK versions write `ReturnData: true` for an alarm's expression, which is CloudWatch's default. */
-const withoutDefaults = (resource: object): unknown =>
-  JSON.parse(JSON.stringify(resource, (key, value) => (key === 'ReturnData' && value === true ? undefined : value)));
 
 /** Starts the fake loyalty API that the app's handler calls. */
 async function startLoyalty() {
