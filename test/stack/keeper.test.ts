@@ -60,6 +60,12 @@ describe('the alarms on parked work', () => {
   });
 });
 
+it('Parked fires for a data point that arrives six minutes late', () => {
+  const late = ({ name }: { name: string }) => (name === 'Parked' ? [{ atMs: 0, value: 1 }] : []);
+
+  expect(firesAt(resolvedAlarms(built).get('Parked') ?? {}, late, 6 * 60_000)).toBe(true);
+});
+
 describe.each([
   ['two DLQs', aStack(), ['Retries', 'Outbox']],
   ['three DLQs', built, ['Retries', 'Outbox', 'Deliveries']],
