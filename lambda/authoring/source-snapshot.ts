@@ -27,22 +27,19 @@ export function encodeSource(source: Source): string {
     ordered: [...source.rules].flatMap(([type, { order }]) => (order === undefined ? [] : type)),
     forwarded: [...source.rules].flatMap(([type, { isForwarded }]) => (isForwarded === true ? type : [])),
   };
-  const json = JSON.stringify(snapshot, (_key, value) => (typeof value === 'function' ? CODE : value));
-  // CloudFormation returns non-ASCII characters of a template as question marks.
-  return json.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return toAscii(JSON.stringify(snapshot, (_key, value) => (typeof value === 'function' ? CODE : value)));
 }
+
+/** Escapes JSON for a template, because CloudFormation returns non-ASCII characters as question marks. */
+export const toAscii = (json: string): string =>
+  json.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Decodes a source, or returns `undefined` for an unknown format. Its functions throw. */
 export function decodeSource(json: string): Source | undefined {
   try {
-    const {
-      v,
-      rules,
-      repairs,
-      ordered,
-      forwarded,
-      ...source
-    } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
+    const { v, rules, repairs, ordered, forwarded, ...source } = JSON.parse(json, (_key, value) =>
+      value === CODE ? requireCode : value,
+    );
     if (v !== VERSION) return undefined;
     const order = { resource: requireCode, sequence: requireCode };
     const ruleOf = (type: string) => ({
