@@ -16,6 +16,6 @@ it("the owner's files compile by the rules of a new project", () => {
     return new Set(Object.keys(compilerOptions).filter((name) => compilerOptions[name] === true));
   };
 
-  expect(rulesOf('lambda')).toContain('strict');
-  expect(rulesOf('lambda')).toEqual(rulesOf('examples/basic'));
+  expect(rulesOf('.')).toContain('strict');
+  expect(rulesOf('.')).toEqual(rulesOf('examples/basic'));
 });

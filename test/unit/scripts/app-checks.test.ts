@@ -6,8 +6,6 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { root, textOf } from '../../support/docs/pages.ts';
 
-const { scripts } = JSON.parse(textOf('package.json'));
-
 function runWith(command: string, files: Record<string, string>) {
   const cwd = mkdtempSync(join(tmpdir(), 'oncehook-app-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -23,12 +21,14 @@ function runWith(command: string, files: Record<string, string>) {
 it.each([
   ["accepts a new project's code", 'const env: Record<string, string> = {}; env.NAME.trim();', true, /^$/],
   ['reports a mistake once', 'const amount: number = "1";', false, /^.*TS2322.*\n$/],
-])('the type check %s', (_case, code, passed, output) => {
-  const tsconfig = { extends: join(root, 'lambda/tsconfig.json'), compilerOptions: { types: [] }, include: ['.'] };
+])('in a handler, npx tsc %s', (_case, code, passed, output) => {
+  const library = { extends: join(root, 'tsconfig.library.json'), compilerOptions: { types: [] } };
 
-  const result = runWith(scripts['typecheck:app'], {
-    'lambda/tsconfig.json': JSON.stringify(tsconfig),
-    'lambda/a.ts': code,
+  const result = runWith('tsc', {
+    'tsconfig.json': textOf('tsconfig.json'),
+    'tsconfig.library.json': JSON.stringify(library),
+    'lambda/library.ts': '',
+    'lambda/handlers/a.ts': code,
   });
 
   expect(result).toEqual({ passed, output: expect.stringMatching(output) });

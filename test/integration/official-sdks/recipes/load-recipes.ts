@@ -17,7 +17,7 @@ export function compileRecipes(): void {
   mkdirSync(folder, { recursive: true });
   for (const [n, code] of blocks.entries()) writeFileSync(join(folder, `${n}.mts`), code);
   const config = {
-    extends: join(root, 'tsconfig.json'),
+    extends: join(root, 'tsconfig.library.json'),
     compilerOptions: { paths: { oncehook: [join(root, 'lambda/oncehook.ts')] } },
     include: [],
     files: blocks.map((_code, n) => `${n}.mts`),
