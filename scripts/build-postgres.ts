@@ -8,6 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { declarationsOf } from './declarations.ts';
 import { EDGE_MODULE, EMBEDDED_POSTGRES, ENTRY_POINTS, postgresManifest } from './package-manifest.ts';
+import { stripPathComments } from './strip-path-comments.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const folder = join(root, EMBEDDED_POSTGRES);
@@ -34,6 +35,7 @@ const builds = await Promise.all([
     target: 'es2022',
   }),
 ]);
+for (const { metafile } of builds) stripPathComments(metafile, root);
 const { files, packages } = declarationsOf([entry]);
 
 // The package has no dependencies, third-party notices or SBOM.
