@@ -77,8 +77,10 @@ function* judgeOrder(order: Order, parcels: readonly Parcel[], mails: readonly M
   if (requests.length !== Math.min(1, leftOver.length)) yield `owner: ${requests.length} requests to ship by hand`;
 }
 
-const isDue = ({ payment, isCancelled, isOnHold }: State): boolean =>
-  ['PAID', 'PARTIALLY_REFUNDED'].includes(payment) && !isCancelled && !isOnHold;
+const isDue = ({ payment, isCancelled, heldAt, items }: State): boolean =>
+  ['PAID', 'PARTIALLY_REFUNDED'].includes(payment) &&
+  !isCancelled &&
+  !items.some(({ location }) => heldAt.includes(location));
 
 /** The states that a read at this time could have returned. */
 const visibleAt = ({ states }: Order, time: number): readonly State[] =>

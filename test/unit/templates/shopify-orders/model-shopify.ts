@@ -14,7 +14,8 @@ export interface State {
   at: number;
   payment: string;
   isCancelled: boolean;
-  isOnHold: boolean;
+  /** The locations whose part of the order is on hold. */
+  heldAt: string[];
   items: Item[];
   fulfillments: { tracking: string; location: string; items: { sku: string; units: number }[] }[];
 }
@@ -40,19 +41,19 @@ function fail(message: string): never {
   throw new Error(message);
 }
 
-function fulfillmentStatus({ items, fulfillments, isOnHold }: State): string {
+function fulfillmentStatus({ items, fulfillments, heldAt }: State): string {
   if (items.every(({ open }) => open === 0)) return 'FULFILLED';
-  if (isOnHold) return 'ON_HOLD';
+  if (items.every(({ open, location }) => open === 0 || heldAt.includes(location))) return 'ON_HOLD';
   return fulfillments.length > 0 ? 'PARTIALLY_FULFILLED' : 'UNFULFILLED';
 }
 
 function statusAt(state: State, location: string): string {
   if (state.isCancelled || !state.items.some((item) => item.location === location && item.open > 0)) return 'CLOSED';
-  return state.isOnHold ? 'ON_HOLD' : 'OPEN';
+  return state.heldAt.includes(location) ? 'ON_HOLD' : 'OPEN';
 }
 
 function render({ id, story, createdAt }: Order, state: State) {
-  const { items, isOnHold } = state;
+  const { items, heldAt } = state;
   return {
     id: `gid://shopify/Order/${id}`,
     test: story === 'test',
@@ -65,12 +66,12 @@ function render({ id, story, createdAt }: Order, state: State) {
     email: `${id}@example.com`,
     shippingAddress: story === 'pickup' ? null : { name: id },
     lineItems: {
-      nodes: items.map(({ sku, isPhysical, units, open }) => ({
+      nodes: items.map(({ sku, location, isPhysical, units, open }) => ({
         sku,
         name: `The ${sku}`,
         requiresShipping: isPhysical,
         currentQuantity: units,
-        unfulfilledQuantity: isOnHold ? 0 : open,
+        unfulfilledQuantity: heldAt.includes(location) ? 0 : open,
       })),
       pageInfo: { hasNextPage: false },
     },
