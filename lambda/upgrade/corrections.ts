@@ -18,6 +18,7 @@ export function decodeEmissions(row: Fields): RowNotes['emissions'] {
 
 /** The copy that has replaced this payload of a message, if any. `event` is the row of the message's event. */
 export function correctionOf(event: RowNotes | undefined, id: string, bodyHash: string): Emission | undefined {
-  const last = event?.emissions?.[numberOfMessage(id) - 1];
+  // Those releases had no children.
+  const last = /#\d+$/.test(id) ? event?.emissions?.[numberOfMessage(id) - 1] : undefined;
   return last?.bodyHash === bodyHash ? undefined : last;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { consumerKey } from '../../../lambda/core/inbox/inbox-key.ts';
-import { Permanent } from '../../../lambda/oncehook.ts';
+import { onceConsumer, Permanent } from '../../../lambda/oncehook.ts';
 import { aConsumer, ID } from '../../support/flows/a-consumer.ts';
 import { aCorrectingMailer } from '../../support/history/a-mailer.ts';
 
@@ -71,4 +71,26 @@ it("runs a step again after a discard if it could have used another payload's re
   await emit('5');
 
   expect(mailed).toEqual(['You paid 5']);
+});
+
+it('a parked child is redriven although 0.25.0 has replayed its event', async () => {
+  const api = { down: 'receipt', sent: [] as string[] };
+  const consumer = onceConsumer({
+    async receipt(_message, work) {
+      if (api.down === 'receipt') throw new Permanent('down');
+      work.emit('mail', { other: 1 });
+    },
+    async mail() {
+      if (api.down === 'mail') throw new Permanent('down');
+      api.sent.push('mail');
+    },
+  });
+  const m = await aCorrectingMailer({ consumer });
+  await m.payAs('cus_a', 'a1');
+  await m.pass(1);
+  await m.run(REPLAY).then(() => m.pass(2));
+
+  for (api.down of ['mail', '']) await m.run('dlq redrive --queue outbox --all --yes').then(() => m.pass(3));
+
+  expect(api.sent).toEqual(['mail']);
 });

@@ -1,9 +1,11 @@
 /** A message's row can outlast its event's row, and its event's retention in history. */
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
+import { onceConsumer, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
-import { ANN } from '../../../../support/history/a-buyer.ts';
+import { ANN, anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 import { aShippingChain } from '../../../../support/history/a-shipping-chain.ts';
+import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
 
 const BOB = 'bob@example.com';
 const LONG = 'x'.repeat(250);
@@ -114,6 +116,16 @@ describe("a record that is kept for its message's sake", () => {
       expect((await m.run(erase(`${flag} cy@example.com`))).code).toBe(0);
   });
 
+  it('loses its payload in time, although its message has finished shortly before', async () => {
+    const m = await parkedFor(28);
+    await m.run(REDRIVE).then(() => m.pass(3));
+
+    await m.wait(3);
+
+    expect(await m.json(`events list --tag ${ANN}`)).toMatchObject([{ eventId: 'a', payload: 'none' }]);
+    expect((await m.items(HISTORY_CONFIG.table)).length).toBe(2);
+  });
+
   it("expires after its message's row", async () => {
     const m = await parkedFor(40);
     await m.run(REDRIVE).then(() => m.pass(3));
@@ -165,4 +177,53 @@ it("`events park --messages` stops the child of an old event's redriven message"
   await m.run('events park --messages ledger a --reason wrong --yes').then(() => m.pass(10));
 
   expect(m.api.calls.filter((call) => call.includes(ANN))).toEqual([`receipt ${ANN}`]);
+});
+
+it.each([
+  ['queued', 0],
+  ['failing', 1],
+])(
+  'an erasure by value names a %s message of an event without a payload, until it has parked',
+  async (_state, minutes) => {
+    const m = await anUntaggedMailer();
+    m.api.fail(() => new Permanent('bad key'));
+    await m.buy('a');
+    await m.pass(1);
+    for (let day = 0; day < 32; day += 1) await m.passDays(1);
+    m.api.fail(() => new Error('503'));
+    await m.run(REDRIVE).then(() => m.pass(minutes));
+
+    const { code, notes } = await m.run(erase(`--payload-value ${BOB}`));
+    expect([code, notes]).toEqual([2, expect.stringMatching(/Could not search the queued copy of .*ledger#a#1/)]);
+
+    m.api.fail(() => new Permanent('bad key'));
+    await m.pass(90);
+    expect((await m.run(erase(`--payload-value ${BOB}`))).code).toBe(0);
+  },
+);
+
+it("the advice for one message of an event spares the other customers' messages", async () => {
+  const api = { isDown: true, sent: [] as string[] };
+  const consumer = onceConsumer({
+    async missed(_message, work) {
+      for (const n of [0, 1]) work.emit('mail', n);
+    },
+    async mail({ payload }, work) {
+      const to = await work.step('address', async () => (payload === 0 ? ANN : BOB));
+      if (api.isDown) throw new Error('503');
+      api.sent.push(to);
+    },
+  });
+  const m = await anUntaggedMailer({ consumer });
+  m.release('check', { on: { tick: async (_event, work) => work.emit('missed', {}) }, tags: () => [] });
+  await m.deliver('check', 'tick', {}, 'ledger');
+  await m.pass(3);
+
+  const { code, notes } = await m.run(erase(`--payload-value ${ANN}`));
+  for (const [, command] of notes.matchAll(/(?:Discard|Erase): +npx oncehook (.*)/g))
+    await m.run(`${command} --yes`).catch(() => undefined);
+  api.isDown = false;
+  await m.pass(90);
+
+  expect([code, api.sent]).toEqual([2, expect.arrayContaining([BOB])]);
 });
