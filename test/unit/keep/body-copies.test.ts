@@ -30,7 +30,7 @@ it("the upgrade guide's move to a new bucket recovers an event and its large bod
   k.kept.clear();
   expect(await k.json('dlq list')).toEqual([]);
 
-  expect(commandsOf('docs/operations/upgrade.md').join()).toContain(
+  expect(commandsOf('docs/operations/upgrade-notes.md').join()).toContain(
     'aws s3 mv --recursive s3://OLD_BUCKET s3://NEW_BUCKET',
   );
   for (const [key, bytes] of old) k.kept.set(key, bytes);

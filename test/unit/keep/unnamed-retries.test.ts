@@ -30,8 +30,8 @@ async function parkedWithoutName(k: Keeper): Promise<void> {
 }
 
 /** @returns The exit code, how often the event has been applied, and how many items are left. */
-async function redrive(k: Keeper): Promise<readonly unknown[]> {
-  const { code } = await k.run('dlq redrive --all');
+async function redrive(k: Keeper, selection = '--all'): Promise<readonly unknown[]> {
+  const { code } = await k.run(`dlq redrive ${selection}`);
   await k.pass(1);
   return [code, await k.effects(), (await k.review())['ParkedEvents']];
 }
@@ -124,5 +124,6 @@ it('a later retry stays if a discard may cover the one that was sent', async () 
   k.stage.intercept(() => undefined);
   await k.pass(1);
 
-  expect(await redrive(k)).toEqual([0, 1, 0]);
+  expect(await redrive(k)).toEqual([2, 0, 1]);
+  expect(await redrive(k, '--id e1')).toEqual([0, 1, 0]);
 });
