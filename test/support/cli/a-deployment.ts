@@ -64,7 +64,7 @@ export async function anOperatorOfADeployment({
     webhooksUrl: 'https://api.example.test/webhooks',
     isLocal: false,
     metricNamespace: 'Oncehook/Oncehook-test',
-    outboxQueueName: 'outbox',
+    outboxQueueName: isOutboxFifo ? 'outbox.fifo' : 'outbox',
     sourceNames: ['stripe', 'github', 'bazaar'].map(withoutTenant),
     sourcesWithTenants: [],
     createdAt: undefined,

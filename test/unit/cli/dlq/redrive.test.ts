@@ -241,12 +241,13 @@ describe('redriving the outbox DLQ', () => {
     expect(scene.queues.outboxDlq.stored).toEqual([]);
   });
 
-  it('keeps the FIFO group and uses a new deduplication ID', async () => {
+  it('keeps the FIFO group, uses a new deduplication ID, and says that the message runs last', async () => {
     const { queues, operate } = await anOperatorOfADeployment({ isOutboxFifo: true });
     queues.outboxDlq.put('{"amount":5}', ATTRIBUTES, 'group-1');
 
-    await operate().run('dlq', 'redrive', '--queue', 'outbox', '--all');
+    const { notes } = await operate().run('dlq', 'redrive', '--queue', 'outbox', '--all');
 
+    expect(String(notes)).toContain('runs after the later messages of its FIFO group');
     expect(queues.outbox.sent).toMatchObject([{ fifo: { groupId: 'group-1', deduplicationId: 'message-1-1' } }]);
   });
 
