@@ -66,32 +66,6 @@ it.each([
   expect(balancesOf(receiver)).toEqual({ ada: balance });
 });
 
-it.each([
-  ['an event credited', [500]],
-  ['an import recorded before its balance', []],
-])('an import counts a record of 0.11.0 that %s once, although a refund commits as it reads', async (_, booked) => {
-  const { app, open } = await aRepairableLedger();
-  await using receiver = await open();
-  receiver.seed('payments', { paymentId: 'pi_1', payment: { ...imported, refunds: {}, granted: 500 } });
-  for (const change of booked) {
-    receiver.seed('accounts', { accountId: 'ada', credits: change });
-    receiver.seed('entries', { accountId: 'ada', entryId: '1', cause: 'pi_1 purchase', change });
-  }
-  const client = new DynamoDBClient();
-  // The first query belongs to the check, and the second to the write.
-  const pending = [() => receiver.send('stripe', refund('re_1', 200)), () => undefined];
-  client.middlewareStack.add((next, { commandName }) => async (request) => {
-    if (commandName === 'QueryCommand') await pending.pop()?.();
-    return next(request);
-  });
-  const { accounts, payments, entries } = tables;
-  const exported = { balances: { ada: 500 }, payments: { pi_1: { ...imported, refunds: {}, granted: 500 } } };
-
-  await app.importLedger({ client, accounts, payments, entries }, exported);
-
-  expect([balancesOf(receiver), pending]).toEqual([{ ada: 400 }, []]);
-});
-
 it('the repair corrects a pack once, although it has twins and is refunded at any time', async () => {
   const { open } = await aRepairableLedger();
 

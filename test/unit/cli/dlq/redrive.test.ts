@@ -245,9 +245,10 @@ describe('redriving the outbox DLQ', () => {
     const { queues, operate } = await anOperatorOfADeployment({ isOutboxFifo: true });
     queues.outboxDlq.put('{"amount":5}', ATTRIBUTES, 'group-1');
 
-    const { notes } = await operate().run('dlq', 'redrive', '--queue', 'outbox', '--all');
+    const operator = operate();
+    await operator.run('dlq', 'redrive', '--queue', 'outbox', '--all');
 
-    expect(String(notes)).toContain('runs after the later messages of its FIFO group');
+    expect(operator.noted.join()).toContain('runs after the later messages of its FIFO group');
     expect(queues.outbox.sent).toMatchObject([{ fifo: { groupId: 'group-1', deduplicationId: 'message-1-1' } }]);
   });
 
