@@ -1,9 +1,9 @@
-import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
+import { CloudWatchClient } from '@aws-sdk/client-cloudwatch';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { explainError, withExplainedErrors } from './explain-error.ts';
-import { alarmPrefix, ownAlarms } from './monitoring.ts';
+import { alarmPrefix, listAlarms, ownAlarms } from './monitoring.ts';
 
 /** Reads a stack's alarms and counts the subscribers of their topics. Both methods throw a UserError on failure. */
 export interface AlarmInspection {
@@ -27,10 +27,7 @@ export const createAlarmInspection = (target: Extract<DeploymentTarget, { kind: 
       async () => {
         const client = new CloudWatchClient(clientConfig(target, 'cloudwatch'));
         const prefix = await alarmPrefix(target);
-        const all: MetricAlarm[] = [];
-        for await (const page of paginateDescribeAlarms({ client }, { AlarmNamePrefix: prefix }))
-          all.push(...(page.MetricAlarms ?? []));
-        return all.flatMap((alarm) =>
+        return (await listAlarms(client, { AlarmNamePrefix: prefix })).flatMap((alarm) =>
           ownAlarms([alarm], prefix).map(({ name }) => ({
             name,
             metric: alarm.MetricName,

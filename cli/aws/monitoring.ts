@@ -1,4 +1,9 @@
-import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
+import {
+  CloudWatchClient,
+  type DescribeAlarmsInput,
+  type MetricAlarm,
+  paginateDescribeAlarms,
+} from '@aws-sdk/client-cloudwatch';
 import type { Alarm } from '../base/views.ts';
 import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { withExplainedErrors } from './explain-error.ts';
@@ -25,17 +30,15 @@ export function createMonitoring(target: DeploymentTarget, namespace: string): M
         async () => {
           if (isLocal) return [];
           prefix ??= await alarmPrefix(target);
-          const alarms: MetricAlarm[] = [];
-          for await (const page of paginateDescribeAlarms(
-            { client },
-            { AlarmNamePrefix: prefix, StateValue: 'ALARM' },
-          )) {
-            alarms.push(...(page.MetricAlarms ?? []));
-          }
-          return ownAlarms(alarms, prefix);
+          return ownAlarms(await listAlarms(client, { AlarmNamePrefix: prefix, StateValue: 'ALARM' }), prefix);
         },
       ),
   };
+}
+
+export async function listAlarms(client: CloudWatchClient, input: DescribeAlarmsInput): Promise<MetricAlarm[]> {
+  const pages = await Array.fromAsync(paginateDescribeAlarms({ client }, input));
+  return pages.flatMap((page) => page.MetricAlarms ?? []);
 }
 
 /** Alarms are named `<stack>[-<receiver>]-<alarm>`. */

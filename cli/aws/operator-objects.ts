@@ -1,6 +1,5 @@
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
-import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
-import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
+import { buildObjectStore, type ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
 import { once } from '../../lambda/core/once.ts';
 import { withExplainedErrors } from './explain-error.ts';
 
@@ -17,27 +16,5 @@ export function createOperatorObjects(config: S3ClientConfig, bodiesBucket: stri
   const ask = <T>(action: string, bucket: string, call: (loaded: Awaited<ReturnType<typeof load>>) => Promise<T>) =>
     withExplainedErrors({ service: 's3', action, resource: `bucket ${bucket}`, isLocal }, () => load().then(call));
 
-  return {
-    bodiesBucket,
-    get: ({ bucket, key }) =>
-      ask('GetObject', bucket, async ({ s3, client }) => {
-        try {
-          const { Body: body } = await client.send(new s3.GetObjectCommand({ Bucket: bucket, Key: key }));
-          return await body?.transformToByteArray();
-        } catch (error) {
-          if (nameOf(error) === 'NoSuchKey') return undefined;
-          throw error;
-        }
-      }),
-    put: (key, bytes, bucket = bodiesBucket) =>
-      ask('PutObject', bucket, async ({ s3, client }) => {
-        await client.send(new s3.PutObjectCommand({ Bucket: bucket, Key: key, Body: bytes }));
-        return { bucket, key };
-      }),
-    delete: ({ bucket, key }) =>
-      ask('DeleteObject', bucket, async ({ s3, client }) => {
-        await client.send(new s3.DeleteObjectCommand({ Bucket: bucket, Key: key }));
-      }),
-    list: (bucket, prefix) => ask('ListBucket', bucket, ({ s3, client }) => s3.listKeys(client, bucket, prefix)),
-  };
+  return { bodiesBucket, ...buildObjectStore(bodiesBucket, ask) };
 }

@@ -1,6 +1,7 @@
 import { SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import { toMessageBody } from '../../lambda/adapters/sqs/message-body.ts';
 import { readDepth } from '../../lambda/adapters/sqs/queue-depth.ts';
+import { textAttributes } from '../../lambda/adapters/sqs/send-batch.ts';
 import type { SourceName } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { FairGroup } from '../../lambda/core/queue/fair-group.ts';
 import { withExplainedErrors } from './explain-error.ts';
@@ -38,9 +39,7 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
           new SendMessageCommand({
             QueueUrl: url,
             MessageBody: toMessageBody(body),
-            MessageAttributes: Object.fromEntries(
-              Object.entries(attributes).map(([name, value]) => [name, { DataType: 'String', StringValue: value }]),
-            ),
+            MessageAttributes: textAttributes(attributes),
             ...(fifo === undefined
               ? { MessageGroupId: group }
               : { MessageGroupId: fifo.groupId, MessageDeduplicationId: fifo.deduplicationId }),

@@ -1,3 +1,5 @@
+import { plural } from '../base/printable.ts';
+
 /** A table's size. DynamoDB updates it about every six hours. */
 export interface TableSize {
   readonly items: number;
@@ -24,9 +26,7 @@ export function describeScan(table: string, size: TableSize): string {
   const readUnits = readUnitsOf(size);
   const price = isCheapScan(size) ? 'under $0.01' : `about $${(readUnits * DOLLARS_PER_UNIT).toFixed(2)}`;
   return (
-    `A scan reads the whole ${table}: about ${count(size.items, 'row')}, ${count(readUnits, 'read unit')}, ${price} ` +
+    `A scan reads the whole ${table}: about ${plural(size.items, 'row')}, ${plural(readUnits, 'read unit')}, ${price} ` +
     'on demand in us-east-1 (table size is updated every six hours).'
   );
 }
-
-const count = (n: number, what: string): string => `${n} ${what}${n === 1 ? '' : 's'}`;

@@ -20,8 +20,11 @@ export function suggest(command: string, ...operands: readonly string[]): string
 function targetOptions(): readonly string[] {
   const { stack, region, profile, proxy, entry } = invocation();
   // A proxy's credentials must not be printed.
-  const values = { stack, region, profile, proxy: proxy?.includes('@') ? 'URL' : proxy, entry };
-  return Object.entries(values).flatMap(([flag, value]) =>
-    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
-  );
+  return asOptions({ stack, region, profile, proxy: proxy?.includes('@') ? 'URL' : proxy, entry });
 }
+
+/** Writes each value that is present as `--name value`, quoted for a shell. */
+export const asOptions = (values: Readonly<Record<string, string | number | undefined>>): readonly string[] =>
+  Object.entries(values).flatMap(([flag, value]) =>
+    value === undefined ? [] : `--${flag} ${shellWord(String(value))}`,
+  );

@@ -4,9 +4,9 @@
  */
 import { forTenant, withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import type { Terminal } from '../base/ports.ts';
-import { plural, printable, shellWord } from '../base/printable.ts';
+import { plural, printable } from '../base/printable.ts';
 import { splitSourceFilter } from '../base/source-filter.ts';
-import { suggest } from '../base/suggest.ts';
+import { asOptions, suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { matchesId } from './select-by-id.ts';
 import type { DlqChoice } from './select-messages.ts';
@@ -25,18 +25,9 @@ export function withLeftOutRepairs<Choice extends DlqChoice & { readonly reason?
 
   function note(terminal: Pick<Terminal, 'note'>): void {
     for (const [source, { length }] of Map.groupBy(keys, (key) => withoutTenant(splitKey(key).source))) {
-      const options = Object.entries({
-        queue,
-        source: forTenant(source, tenant),
-        id,
-        type,
-        tag,
-        because,
-        max,
-        reason,
-      })
-        .flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${shellWord(String(value))}`))
-        .join(' ');
+      const options = asOptions({ queue, source: forTenant(source, tenant), id, type, tag, because, max, reason }).join(
+        ' ',
+      );
       const what =
         queue === undefined || queue === 'events'
           ? plural(length, 'parked repair')

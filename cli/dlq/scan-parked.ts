@@ -6,6 +6,7 @@
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { milliseconds } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type DeadLetter, DLQ_NAMES, type DlqName } from '../../lambda/keep/dead-letter.ts';
 import type { ParkedItem } from '../../lambda/keep/parked-store.ts';
 import { findSettled } from '../../lambda/keep/settled.ts';
@@ -100,3 +101,9 @@ export function itemsOf(identities: Iterable<string>, items: readonly ParkedItem
   const hashes = new Set([...identities].map((identity) => sha256Hex(identity)));
   return items.filter(({ identityHash }) => hashes.has(identityHash));
 }
+
+/** Removes a dead letter. If that fails, the error starts with `consequence`. */
+export const removeOrExplain = (scan: DlqScan, deadLetter: DeadLetter, consequence: string): Promise<void> =>
+  scan.remove(deadLetter).catch((error: unknown) => {
+    throw error instanceof UserError ? new UserError(`${consequence}: ${error.message}`) : error;
+  });

@@ -3,7 +3,6 @@
  * never competes with the sweep. A row is updated only if it has not changed since it was read.
  */
 
-import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { OutboxRow } from '../../lambda/core/outbox/outbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
@@ -48,13 +47,6 @@ async function* scanRows(outbox: OperatorOutbox): AsyncIterable<OutboxRow> {
 }
 
 async function makeDue(outbox: OperatorOutbox, row: OutboxRow): Promise<RedrivenRow> {
-  switch (row.kind) {
-    case 'pending':
-      return { id: row.message.id, ending: await outbox.makeDue(row.message) };
-    case 'unreadable':
-      // Rescheduling is pointless, because the sweep would mark the row as stuck again.
-      return { id: row.id, ending: 'unreadable' };
-    default:
-      return assertNever(row);
-  }
+  // Rescheduling an unreadable row is pointless, because the sweep would mark it as stuck again.
+  return { id: idOf(row), ending: row.kind === 'pending' ? await outbox.makeDue(row.message) : 'unreadable' };
 }

@@ -1,16 +1,6 @@
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
-
-/** A sequence that superseded an event. Numbers are decimal text. */
-export interface Supersession {
-  /** `<source>#<resource>`, or the key of a shared sequence. */
-  readonly key: string;
-  /** The event's number. */
-  readonly sequence: string;
-  readonly lastSequence: string;
-  /** The inbox key of whatever set `lastSequence`: an event, or a name that a handler passed to `alsoOnce`. */
-  readonly holder: string;
-}
+import type { Supersession } from '../base/views.ts';
 
 /**
  * Lists the sequences that superseded an event. Empty if the event was not superseded, or if its row was written by a

@@ -58,3 +58,6 @@ export function parseTime(given: string): { readonly first: EpochMs; readonly la
   const unitMs = minute === undefined ? 86_400_000 : second === undefined ? 60_000 : 10 ** (3 - fraction.length);
   return { first: epochMs(first), last: epochMs(first + unitMs - 1) };
 }
+
+export const parseStart = (text: string): EpochMs => parseTime(text).first;
+export const parseEnd = (text: string): EpochMs => parseTime(text).last;

@@ -1,3 +1,5 @@
+import { processWide } from './process-wide.ts';
+
 /**
  * Hooks that let `testSchedules` pause a SQL transaction between two statements. Handlers get the hook from their
  * invocation. Routes get it from a global, because the test reaches them over HTTP. Outside tests, neither is set.
@@ -22,11 +24,5 @@ export type Pause = (sql?: string) => Promise<void> | undefined;
 /** Called with the inbox key of the event or message. Returns `undefined` if the transaction cannot be held. */
 export type Interleave = (key: string, transaction: HeldTransaction) => Promise<Pause | undefined>;
 
-const KEY: unique symbol = Symbol.for('oncehook.interleave');
-
 /** The hooks of the schedules that are running in this process. A route uses the last one. */
-export function routeInterleaves(): Interleave[] {
-  const holder: typeof globalThis & { [KEY]?: Interleave[] } = globalThis;
-  holder[KEY] ??= [];
-  return holder[KEY];
-}
+export const routeInterleaves = (): Interleave[] => processWide('interleave', () => []);

@@ -1,5 +1,6 @@
 import type { AttributeValue, Item } from '../core/encoding/attribute-value.ts';
 import { decodeOutboxRow } from '../core/outbox/outbox-row.ts';
+import { valueAt } from '../providers/engine/read-location.ts';
 import type { StreamRecord } from './dispatch-batch.ts';
 
 /**
@@ -9,18 +10,15 @@ import type { StreamRecord } from './dispatch-batch.ts';
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html
  */
 export function readRecords(event: unknown): readonly StreamRecord[] {
-  const records = at(event, 'Records');
+  const records = valueAt(event, ['Records']);
   if (!Array.isArray(records)) throw new TypeError('expected a DynamoDB stream event');
   return records.flatMap((record: unknown) => {
-    const change = at(record, 'dynamodb');
-    const image = at(change, 'NewImage');
+    const change = valueAt(record, ['dynamodb']);
+    const image = valueAt(change, ['NewImage']);
     if (typeof image !== 'object' || image === null) return [];
-    return [{ sequenceNumber: String(at(change, 'SequenceNumber') ?? ''), row: decodeOutboxRow(toItem(image)) }];
+    return [{ sequenceNumber: String(valueAt(change, ['SequenceNumber']) ?? ''), row: decodeOutboxRow(toItem(image)) }];
   });
 }
-
-const at = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined;
 
 /** A stream image differs from an item only in binary values, which are base64. Outbox rows have none. */
 const toItem = (image: object): Item =>

@@ -1,5 +1,6 @@
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
+import { valueAt } from '../providers/engine/read-location.ts';
 
 /**
  * Parses the messages of an SQS event.
@@ -8,24 +9,26 @@ import { type EpochMs, epochMs } from '../core/time.ts';
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-sqs.html
  */
 export function readMessages(event: unknown): readonly QueueMessage[] {
-  const records = at(event, 'Records');
+  const records = valueAt(event, ['Records']);
   if (!Array.isArray(records)) throw new TypeError('expected an SQS event');
   return records.map((record: unknown) => {
-    const system = at(record, 'attributes');
+    const system = valueAt(record, ['attributes']);
     // Messages in a standard queue can have a group ID too, but there it identifies a tenant and does not imply
     // ordering.
-    const groupId = text(at(record, 'eventSourceARN')).endsWith('.fifo') ? at(system, 'MessageGroupId') : undefined;
-    const sequenceNumber = at(system, 'SequenceNumber');
+    const groupId = text(valueAt(record, ['eventSourceARN'])).endsWith('.fifo')
+      ? valueAt(system, ['MessageGroupId'])
+      : undefined;
+    const sequenceNumber = valueAt(system, ['SequenceNumber']);
     return {
-      messageId: text(at(record, 'messageId')),
-      receipt: text(at(record, 'receiptHandle')),
-      body: text(at(record, 'body')),
-      receives: Number(text(at(system, 'ApproximateReceiveCount'))) || 1,
-      sentAt: instant(at(system, 'SentTimestamp')),
-      firstReceivedAt: instant(at(system, 'ApproximateFirstReceiveTimestamp')),
+      messageId: text(valueAt(record, ['messageId'])),
+      receipt: text(valueAt(record, ['receiptHandle'])),
+      body: text(valueAt(record, ['body'])),
+      receives: Number(text(valueAt(system, ['ApproximateReceiveCount']))) || 1,
+      sentAt: instant(valueAt(system, ['SentTimestamp'])),
+      firstReceivedAt: instant(valueAt(system, ['ApproximateFirstReceiveTimestamp'])),
       groupId: typeof groupId === 'string' ? groupId : undefined,
       ...(typeof sequenceNumber === 'string' && { sequenceNumber }),
-      attributes: attributesOf(at(record, 'messageAttributes')),
+      attributes: attributesOf(valueAt(record, ['messageAttributes'])),
     };
   });
 }
@@ -34,7 +37,7 @@ function attributesOf(given: unknown): Readonly<Record<string, string>> {
   if (typeof given !== 'object' || given === null) return {};
   return Object.fromEntries(
     Object.entries(given).flatMap(([name, attribute]) => {
-      const value = at(attribute, 'stringValue');
+      const value = valueAt(attribute, ['stringValue']);
       return typeof value === 'string' ? [[name, value]] : [];
     }),
   );
@@ -42,10 +45,7 @@ function attributesOf(given: unknown): Readonly<Record<string, string>> {
 
 /** The name of the queue that an SQS event comes from, or the empty string for any other event. */
 export const queueNameOf = (event: unknown): string =>
-  text(at(at(at(event, 'Records'), '0'), 'eventSourceARN')).replace(/.*[:/]/, '');
-
-const at = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined;
+  text(valueAt(event, ['Records', '0', 'eventSourceARN'])).replace(/.*[:/]/, '');
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 

@@ -3,8 +3,7 @@ import { HTTPException } from 'hono/http-exception';
 import type { Clock } from '../../../lambda/core/ports.ts';
 import { toIso } from '../../../lambda/core/time.ts';
 import type { Deployment } from '../../aws/deployment.ts';
-import { shellWord } from '../../base/printable.ts';
-import { suggest } from '../../base/suggest.ts';
+import { asOptions, suggest } from '../../base/suggest.ts';
 import type { ActionResult, EventRow, PauseState, WaitingEvents, WaitingMessages } from '../../base/views.ts';
 import {
   createParkMessage,
@@ -97,18 +96,9 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
 }
 
 /** The options with which a command selects the same waiting events. */
-function asOptions({ source, tenant, type, tag, from, to }: EventFilter): string {
-  const values = {
-    source,
-    tenant,
-    type,
-    tag,
-    from: from === undefined ? undefined : toIso(from),
-    to: to === undefined ? undefined : toIso(to),
-  };
-  const options = Object.entries(values).flatMap(([flag, value]) =>
-    value === undefined ? [] : `--${flag} ${shellWord(value)}`,
-  );
+function selectionOptions({ source, tenant, type, tag, from, to }: EventFilter): string {
+  const [first, last] = [from, to].map((at) => (at === undefined ? undefined : toIso(at)));
+  const options = asOptions({ source, tenant, type, tag, from: first, to: last });
   return options.length === 0 ? '--all' : options.join(' ');
 }
 
@@ -129,7 +119,7 @@ async function actOnEach(
 /** Suggests nothing if the commands lack one of the filters, because they would select more than the page shows. */
 function commandsFor(filter: EventFilter, items: 'events' | 'messages'): WaitingEvents['commands'] {
   if (filter.release !== undefined || (items === 'messages' && filter.status !== undefined)) return undefined;
-  const options = `${items === 'messages' ? '--messages ' : ''}${asOptions(filter)}`;
+  const options = `${items === 'messages' ? '--messages ' : ''}${selectionOptions(filter)}`;
   return { retry: suggest(`events retry ${options}`), park: suggest(`events park ${options} --reason TEXT`) };
 }
 

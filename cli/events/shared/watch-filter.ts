@@ -1,5 +1,5 @@
 import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
-import { isExpectedError } from '../../base/expected-error.ts';
+import { unavailable } from '../../base/expected-error.ts';
 import type { Terminal } from '../../base/ports.ts';
 import { createSeenValues } from '../../base/seen-values.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
@@ -76,13 +76,9 @@ export function watchFilter(
     hasUnattributedReplay: () => hasUnattributedReplay,
     async explainNoMatch(terminal) {
       const isFiltered = Object.values(filter).some((value) => value !== undefined);
-      try {
-        if (seen.isEmpty() && isFiltered)
-          await searchHistory(services, { status, onRead })[Symbol.asyncIterator]().next();
-      } catch (error) {
-        // The values are only a hint, so an error while reading them must not change the exit code.
-        if (!isExpectedError(error)) throw error;
-      }
+      // The values are only a hint, so an error while reading them must not change the exit code.
+      if (seen.isEmpty() && isFiltered)
+        await searchHistory(services, { status, onRead })[Symbol.asyncIterator]().next().catch(unavailable);
       if (status !== undefined && isFiltered && seen.isEmpty()) terminal.note(`No ${status} events match.`);
       else seen.explain(terminal);
     },

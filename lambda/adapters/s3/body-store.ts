@@ -1,3 +1,4 @@
+import { once } from '../../core/once.ts';
 import type { BodyStore } from '../../core/ports.ts';
 import type { StoredBody } from '../../core/queue/envelope.ts';
 import { queueUnavailable } from '../queue-unavailable.ts';
@@ -22,49 +23,49 @@ export interface ObjectStore extends BodyStore {
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-managing-large-messages.html
  */
 export function createBodyStore(bodiesBucket: string, requestTimeoutMs = 3000): ObjectStore {
-  let loading: Promise<{ readonly s3: typeof import('./s3-client.ts'); readonly client: S3Client }> | undefined;
-  const load = () => {
-    loading ??= import('./s3-client.ts').then((s3) => ({
-      s3,
-      client: createClient(s3.S3Client, 'S3', requestTimeoutMs),
-    }));
-    return loading;
-  };
-  return {
-    async put(key, bytes, bucket = bodiesBucket) {
-      const { s3, client } = await load();
-      try {
-        await client.send(new s3.PutObjectCommand({ Bucket: bucket, Key: key, Body: bytes }));
-      } catch (error) {
-        throw queueUnavailable('put a body', error);
-      }
+  const load = once(async () => {
+    const s3 = await import('./s3-client.ts');
+    return { s3, client: createClient(s3.S3Client, 'S3', requestTimeoutMs) };
+  });
+  return buildObjectStore(bodiesBucket, async (action, _bucket, call) =>
+    call(await load()).catch((error: unknown) => Promise.reject(queueUnavailable(DOING[action], error))),
+  );
+}
+
+const DOING = {
+  GetObject: 'get a body',
+  PutObject: 'put a body',
+  DeleteObject: 'delete a body',
+  ListBucket: 'list a bucket',
+};
+
+/** Runs one request with the S3 client, and translates its error. */
+type AskS3 = <T>(
+  action: keyof typeof DOING,
+  bucket: string,
+  call: (loaded: { s3: typeof import('./s3-client.ts'); client: S3Client }) => Promise<T>,
+) => Promise<T>;
+
+export const buildObjectStore = (bodiesBucket: string, ask: AskS3): ObjectStore => ({
+  put: (key, bytes, bucket = bodiesBucket) =>
+    ask('PutObject', bucket, async ({ s3, client }) => {
+      await client.send(new s3.PutObjectCommand({ Bucket: bucket, Key: key, Body: bytes }));
       return { bucket, key };
-    },
-    async delete(at) {
-      const { s3, client } = await load();
+    }),
+  delete: ({ bucket, key }) =>
+    ask('DeleteObject', bucket, async ({ s3, client }) => {
+      await client.send(new s3.DeleteObjectCommand({ Bucket: bucket, Key: key }));
+    }),
+  list: (bucket, prefix, isLate) =>
+    ask('ListBucket', bucket, ({ s3, client }) => s3.listKeys(client, bucket, prefix, isLate)),
+  get: ({ bucket, key }) =>
+    ask('GetObject', bucket, async ({ s3, client }) => {
       try {
-        await client.send(new s3.DeleteObjectCommand({ Bucket: at.bucket, Key: at.key }));
-      } catch (error) {
-        throw queueUnavailable('delete a body', error);
-      }
-    },
-    async list(bucket, prefix, isLate) {
-      const { s3, client } = await load();
-      try {
-        return await s3.listKeys(client, bucket, prefix, isLate);
-      } catch (error) {
-        throw queueUnavailable('list a bucket', error);
-      }
-    },
-    async get(at) {
-      const { s3, client } = await load();
-      try {
-        const { Body: body } = await client.send(new s3.GetObjectCommand({ Bucket: at.bucket, Key: at.key }));
+        const { Body: body } = await client.send(new s3.GetObjectCommand({ Bucket: bucket, Key: key }));
         return await body?.transformToByteArray();
       } catch (error) {
         if (error instanceof Error && error.name === 'NoSuchKey') return undefined;
-        throw queueUnavailable('get a body', error);
+        throw error;
       }
-    },
-  };
-}
+    }),
+});

@@ -1,3 +1,5 @@
+import { memberAt } from '../../core/unknown-value.ts';
+
 /**
  * Whether a read failed because of a Secrets Manager or network outage: no response, a 5xx status or throttling. Any
  * other error, including an unknown one, is not an outage.
@@ -44,10 +46,6 @@ const NO_CONNECTION: ReadonlySet<unknown> = new Set([
 ]);
 
 function statusOf(error: Error): number | undefined {
-  const metadata: unknown = '$metadata' in error ? error.$metadata : undefined;
-  const status: unknown =
-    typeof metadata === 'object' && metadata !== null && 'httpStatusCode' in metadata
-      ? metadata.httpStatusCode
-      : undefined;
+  const status = memberAt(error, '$metadata', 'httpStatusCode');
   return typeof status === 'number' ? status : undefined;
 }

@@ -44,8 +44,8 @@ export interface PastWindow {
 export type ReadWindows = () => Promise<readonly PastWindow[]>;
 
 /** Shares one read among the checks of an attempt or a command. A read that failed can be tried again. */
-export function shareRead(read: ReadWindows): ReadWindows {
-  let reading: ReturnType<ReadWindows> | undefined;
+export function shareRead<Value>(read: () => Promise<Value>): () => Promise<Value> {
+  let reading: Promise<Value> | undefined;
   return () =>
     (reading ??= read().catch((error: unknown) => {
       reading = undefined;

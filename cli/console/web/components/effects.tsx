@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
-import type { EventDetails, RecordedEffects, Session } from '../../../base/views.ts';
+import type { RecordedEffects } from '../../../base/views.ts';
 import { describeOmitted, explainMissing, SQL_WRITES } from '../../../records/describe-effects.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';
-import type { Action } from './actions.tsx';
+import type { EventActionProps } from './actions.tsx';
 import { Card } from './layout.tsx';
 import { Messages } from './messages.tsx';
 import { Time } from './values.tsx';
@@ -12,14 +12,8 @@ import { Time } from './values.tsx';
 /** Effects are written just after the commit, so the page keeps asking for this long. */
 const RECENT_MS = 60_000;
 
-interface Props {
-  readonly session: Session;
-  readonly event: EventDetails;
-  readonly onChoose: (action: Action) => void;
-}
-
 /** An event's writes, steps and messages. Effects are loaded separately, because they need the payload IAM permission. */
-export function Effects({ session, event, onChoose }: Props): VNode {
+export function Effects({ session, event, onChoose }: EventActionProps): VNode {
   const { source, eventId, processedAt, status, timeline } = event;
   const wasApplied = status === 'archived' || timeline.some(({ kind }) => kind === 'processed');
   const isRecent = processedAt !== null && Date.now() - Date.parse(processedAt) < RECENT_MS;

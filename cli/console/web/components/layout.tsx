@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { visible } from '../format.ts';
 
-interface Titled {
+export interface Titled {
   readonly title: ComponentChildren;
   readonly actions?: ComponentChildren;
   readonly children?: ComponentChildren;
@@ -27,13 +27,7 @@ export const Card = ({ title, actions, children }: Titled): VNode => (
   </section>
 );
 
-export const Scrollable = ({
-  label,
-  children,
-}: {
-  readonly label: string;
-  readonly children: ComponentChildren;
-}): VNode => (
+export const Scrollable = ({ label, children }: Pick<TableProps, 'label' | 'children'>): VNode => (
   // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users can only scroll what they can focus
   <section class="scroll" aria-label={label} tabIndex={0}>
     {children}

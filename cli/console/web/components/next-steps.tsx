@@ -1,20 +1,14 @@
 import type { VNode } from 'preact';
-import type { EventDetails, Session } from '../../../base/views.ts';
 import type { EventLinks } from '../event-links.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';
+import type { EventActionProps } from './actions.tsx';
 import { Card } from './layout.tsx';
 import { CopyButton } from './values.tsx';
 
 /** The commands that correct an applied event, and the log lines that count its duplicates. */
-export function NextSteps({
-  session,
-  event,
-}: {
-  readonly session: Session;
-  readonly event: EventDetails;
-}): VNode | null {
+export function NextSteps({ session, event }: Omit<EventActionProps, 'onChoose'>): VNode | null {
   const { source, eventId, status, payload, repair } = event;
   const isApplied = status === 'processed' && repair === undefined;
   const { data } = useResource<EventLinks>(isApplied ? withQuery('api/event-links', { source, eventId }) : undefined);

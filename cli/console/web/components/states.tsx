@@ -1,5 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact';
 import type { Resource } from '../use-resource.ts';
+import type { Titled } from './layout.tsx';
 
 interface LoadedProps<Data> {
   readonly resource: Resource<Data>;
@@ -30,13 +31,7 @@ export function Loaded<Data>({ resource: { data, error, reload }, children }: Lo
   );
 }
 
-export const Empty = ({
-  title,
-  children,
-}: {
-  readonly title: string;
-  readonly children?: ComponentChildren;
-}): VNode => (
+export const Empty = ({ title, children }: Omit<Titled, 'actions'>): VNode => (
   <div class="empty">
     <strong>{title}</strong>
     <p>{children}</p>

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { EventMessage, EventRow, Session, WaitingEvents, WaitingMessages } from '../../../base/views.ts';
+import type { EventMessage, Session, WaitingEvents, WaitingMessages } from '../../../base/views.ts';
 import { messageOf, type Query, request, withQuery } from '../request.ts';
-import { type Action, ActionDialog, messageAction } from './actions.tsx';
+import { type Action, ActionDialog, type EventActionProps, messageAction } from './actions.tsx';
 
 const hintFor = ({ canWrite }: Session) => (canWrite ? undefined : 'Restart the console with --allow-writes');
 
@@ -33,15 +33,9 @@ function Buttons({ session, suffix, isBusy = false, isForMessages = false, onCho
 }
 
 /** Retry and Park for one waiting event. */
-export const WaitingButtons = ({
-  session,
-  event,
-  onChoose,
-}: {
-  readonly session: Session;
-  readonly event: EventRow;
-  readonly onChoose: (action: Action) => void;
-}): VNode => <Buttons session={session} suffix="" onChoose={(kind) => onChoose({ kind, events: [event] })} />;
+export const WaitingButtons = ({ session, event, onChoose }: EventActionProps): VNode => (
+  <Buttons session={session} suffix="" onChoose={(kind) => onChoose({ kind, events: [event] })} />
+);
 
 /** The statuses of a message that needs no parking, unless a redrive is waiting. */
 const SETTLED = ['consumed', 'parked', 'discarded'];

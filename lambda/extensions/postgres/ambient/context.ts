@@ -1,6 +1,8 @@
 /** Decides, each time a query is sent, whether it belongs to a handler's transaction, and at which nesting level. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import timers from 'node:timers/promises';
+import { processWide } from '../../../core/process-wide.ts';
 import type { Joinable } from '../transaction/ambient-registry.ts';
 import { identifyError } from '../transaction/caught-errors.ts';
 import { namedError } from '../transaction/errors.ts';
@@ -50,14 +52,8 @@ export interface Query<Tx, Result> {
 /** A query whose SQL is known. */
 export type TextQuery<Tx, Result> = Query<Tx, Result> & { readonly sql: string };
 
-const KEY: unique symbol = Symbol.for('oncehook.ambientContext');
-
 /** Global, because Next.js can load this module twice for one cached client. */
-export function storage(): AsyncLocalStorage<Context> {
-  const holder: typeof globalThis & { [KEY]?: AsyncLocalStorage<Context> } = globalThis;
-  holder[KEY] ??= new AsyncLocalStorage();
-  return holder[KEY];
-}
+export const storage = (): AsyncLocalStorage<Context> => processWide('ambientContext', () => new AsyncLocalStorage());
 
 /**
  * Runs a handler with ambient clients joined to its transaction. Its `tx` uses the same statement queue, so that

@@ -2,6 +2,7 @@
  * Limits the transactions that the routes of a process run at once. Requests wait for a slot in arrival order, because
  * a rejected request is retried seconds later, after events that followed it.
  */
+import { processWide } from '../../../core/process-wide.ts';
 import type { DurationMs } from '../../../core/time.ts';
 
 interface Waiter {
@@ -15,14 +16,8 @@ interface Slots {
   readonly waiters: Set<Waiter>;
 }
 
-const SLOTS: unique symbol = Symbol.for('oncehook.runningRoutes');
-
 /** Global, because Next.js loads this module once for each route. */
-function processSlots(): Slots {
-  const holder: typeof globalThis & { [SLOTS]?: Slots } = globalThis;
-  holder[SLOTS] ??= { count: 0, waiters: new Set() };
-  return holder[SLOTS];
-}
+const processSlots = (): Slots => processWide('runningRoutes', () => ({ count: 0, waiters: new Set() }));
 
 /** Takes a slot once fewer than `limit` are taken. Returns false if that does not happen within `wait`. */
 export async function takeSlot(limit: number, wait: DurationMs): Promise<boolean> {

@@ -1,5 +1,7 @@
 /** Finds out which client a user's `connect` function adapts, for tests that replace the database and never connect. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { processWide } from '../../../core/process-wide.ts';
 
 /** A set of unwrapped clients. */
 export type ClientSet = Pick<WeakSet<object>, 'has'>;
@@ -9,14 +11,9 @@ interface Adapted {
   readonly byCaller: AsyncLocalStorage<Set<object>>;
 }
 
-const KEY: unique symbol = Symbol.for('oncehook.adaptedClients');
-
 /** Global, because the adapter and `postgres()` can come from different copies of this module. */
-function adapted(): Adapted {
-  const holder: typeof globalThis & { [KEY]?: Adapted } = globalThis;
-  holder[KEY] ??= { all: new WeakSet(), byCaller: new AsyncLocalStorage() };
-  return holder[KEY];
-}
+const adapted = (): Adapted =>
+  processWide('adaptedClients', () => ({ all: new WeakSet(), byCaller: new AsyncLocalStorage() }));
 
 /** Records that an adapter was created for `client`. */
 export function markAdapted(client: object): void {

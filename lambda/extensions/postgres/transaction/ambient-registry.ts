@@ -3,6 +3,7 @@
  * only if `ambient` is called.
  */
 
+import { processWide } from '../../../core/process-wide.ts';
 import { fieldsOf } from '../../../core/unknown-value.ts';
 import type { SqlQuery } from './database.ts';
 
@@ -37,14 +38,9 @@ interface Registry {
   readonly runners: Map<string, AmbientRunner>;
 }
 
-const KEY: unique symbol = Symbol.for('oncehook.ambientClients');
-
 /** Global, because Next.js can load this module twice for one cached client. */
-export function registry(): Registry {
-  const holder: typeof globalThis & { [KEY]?: Registry } = globalThis;
-  holder[KEY] ??= { clients: new WeakMap(), runners: new Map() };
-  return holder[KEY];
-}
+export const registry = (): Registry =>
+  processWide('ambientClients', () => ({ clients: new WeakMap(), runners: new Map() }));
 
 /** Returns the client behind an ambient client, and any other value unchanged. */
 export const unwrap = <Client extends object>(client: Client): Client =>
