@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { PutSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import {
@@ -31,8 +31,8 @@ import {
 import { startTestAws } from '../support/start-test-aws.ts';
 
 const sourcesModule = (apiUrl: string): string => `
-  export { consumer } from ${JSON.stringify(TEST_ENTRY)};
-  import { defineSources, hours, RetryLater, standardWebhooks, stripe, tables } from 'oncehook';
+  import { countReceipt } from ${JSON.stringify(join(dirname(TEST_ENTRY), 'handlers.ts'))};
+  import { defineSources, hours, onceConsumer, RetryLater, standardWebhooks, stripe, tables } from 'oncehook';
 
   const credit = async (event, work) => {
     work.write({ Update: {
@@ -43,6 +43,14 @@ const sourcesModule = (apiUrl: string): string => `
     } });
     work.emit('receipt.requested', { account: 'shop_iam' });
   };
+
+  export const consumer = onceConsumer({
+    'receipt.requested': async (message, work) => {
+      await countReceipt(message, work);
+      if (message.id.includes('good')) work.emit('receipt.counted', {});
+    },
+    'receipt.counted': async () => {},
+  });
 
   export const sources = defineSources({
     shop: {
