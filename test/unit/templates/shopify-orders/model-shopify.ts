@@ -146,7 +146,7 @@ export function createShopify(now: () => number, random: Random, onChange: (orde
       });
       state.fulfillments.push({ tracking: input.trackingInfo.number, location, items: done });
     });
-    return { fulfillment: { id: 'new' }, userErrors: [] };
+    return { fulfillment: { id: `${order.id}:${latest(order).fulfillments.length - 1}` }, userErrors: [] };
   }
 
   const lineOf = (sku: string, quantity: number, n: number) => ({ id: `${n}`, quantity, lineItem: { sku, name: '' } });
