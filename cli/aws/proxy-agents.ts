@@ -1,5 +1,6 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import tls from 'node:tls';
 
 interface ProxyOptions {
   /** Overrides the environment, including `NO_PROXY`. The empty string means no proxy. */
@@ -24,6 +25,8 @@ export function createAgents({ proxy, ca, warn }: ProxyOptions): { httpAgent: Ht
   const [http, https] = urls.map((url) => (isSupportedProxy(url) ? url : ''));
   // The URL is not shown, because it can contain a password. AWS is reached by HTTPS, so only that proxy is reported.
   if (https !== urls[1]) warn('The configured proxy is not an http:// or https:// URL. Connecting directly.');
+  // Node.js verifies the proxy itself with the default certificates.
+  if (ca && https?.startsWith('https:')) tls.setDefaultCACertificates([...tls.getCACertificates(), ...ca]);
   // The CDK also accepts spaces between the hosts.
   const bypassed = proxy === undefined ? firstOf('npm_config_no_proxy', 'no_proxy').replaceAll(/\s+/g, ',') : '';
   const options = { keepAlive: true, ca, proxyEnv: { HTTP_PROXY: http, HTTPS_PROXY: https, NO_PROXY: bypassed } };

@@ -34,6 +34,18 @@ it.each([
   expect(result).toEqual({ passed, output: expect.stringMatching(output) });
 });
 
+it("a handler is bundled with the paths of the root's tsconfig.json", () => {
+  const { output } = runWith('esbuild --bundle lambda/handlers/a.ts', {
+    'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+    'tsconfig.library.json': textOf('tsconfig.library.json'),
+    'lambda/tsconfig.json': textOf('lambda/tsconfig.json'),
+    'lambda/handlers/a.ts': "import '@/b.ts';",
+    'src/b.ts': "console.log('found');",
+  });
+
+  expect(output).toContain('console.log("found")');
+});
+
 it.each(['lambda/handlers/a.ts', 'src/a.ts', 'test/app/a.test.ts'])(
   'rejects a missing await in %s, but not its style or a template',
   (file) => {

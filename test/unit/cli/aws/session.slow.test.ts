@@ -223,6 +223,19 @@ describe('a proxy', async () => {
     expect(await run()).toMatchObject({ code: 0, signed: ['DEFAULT eu-central-1'] });
   });
 
+  it('with an https:// URL is trusted through the CA bundle', async () => {
+    const tls = { cert, key: privateKey.export({ type: 'pkcs8', format: 'pem' }) };
+    const port = await listen(createTlsServer(tls, mockAws));
+    const proxy = createTlsServer(tls).on('connect', (_request, socket) => {
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      pipeline(socket, connect(port, '127.0.0.1'), socket, () => {});
+    });
+    writeFileSync(join(home, 'ca.pem'), cert);
+    setEnv({ AWS_ENDPOINT_URL: `https://127.0.0.1:${port}`, AWS_CA_BUNDLE: join(home, 'ca.pem') });
+
+    expect(await run(`--proxy https://127.0.0.1:${await listen(proxy)}`)).toMatchObject({ code: 0 });
+  });
+
   it('carries plain HTTP requests', async () => {
     const onRequest = vi.fn(mockAws);
 

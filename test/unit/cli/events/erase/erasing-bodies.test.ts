@@ -77,6 +77,22 @@ describe('the bucket of bodies', () => {
     expect([code, await m.placesOf(ANN), (await statesIn(m))['batch#c']]).toEqual([0, [], 'processed']);
   });
 
+  it.each([false, true])(
+    "keeps the queued resend of another customer's discarded entry (uniqueIds: %s)",
+    async (uniqueIds) => {
+      const m = await aQueuedBatch({ provider: { ...shopPreset({ batch: '$' }), uniqueIds } });
+      const b = padded(other('b', 'broken'));
+      await deliver(m, [ann], [b]);
+      await m.run('dlq discard --id b --reason mistake --yes');
+      await m.deliverBatch([ann, b]);
+
+      const { code } = await m.run(erase('--tag cus_ann'));
+      await m.pass(1);
+
+      expect([code, await m.json('dlq list')]).toMatchObject([2, [{ eventId: 'b', reason: 'operator' }]]);
+    },
+  );
+
   const second = padded({ ...other('c'), customer: 'cus_second' });
   const withoutId = padded({ type: 'paid', customer: 'cus_bob' });
   const ownPreset: AnyPreset = { ...shopPreset({ batch: '$' }), id: [{ derive: (body) => Object(body).id }] };
