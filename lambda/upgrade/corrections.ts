@@ -19,6 +19,6 @@ export function decodeEmissions(row: Fields): RowNotes['emissions'] {
 /** The copy that has replaced this payload of a message, if any. `event` is the row of the message's event. */
 export function correctionOf(event: RowNotes | undefined, id: string, bodyHash: string): Emission | undefined {
   // Those releases had no children.
-  const last = /#\d+$/.test(id) ? event?.emissions?.[numberOfMessage(id) - 1] : undefined;
+  const last = /\.[^#]*$/.test(id) ? undefined : event?.emissions?.[numberOfMessage(id) - 1];
   return last?.bodyHash === bodyHash ? undefined : last;
 }

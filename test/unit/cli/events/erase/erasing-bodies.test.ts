@@ -83,7 +83,7 @@ describe('the bucket of bodies', () => {
       const m = await aQueuedBatch({ provider: { ...shopPreset({ batch: '$' }), uniqueIds } });
       const b = padded(other('b', 'broken'));
       await deliver(m, [ann], [b]);
-      await m.run('dlq discard --id b --reason mistake --yes');
+      await m.run('dlq discard --id b --reason mistake --yes').then(() => m.pass(1));
       await m.deliverBatch([ann, b]);
 
       const { code } = await m.run(erase('--tag cus_ann'));

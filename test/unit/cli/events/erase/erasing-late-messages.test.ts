@@ -1,5 +1,5 @@
 /** A message's row can outlast its event's row, and its event's retention in history. */
-import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
+import { DeleteItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { onceConsumer, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
@@ -220,10 +220,43 @@ it("the advice for one message of an event spares the other customers' messages"
   await m.pass(3);
 
   const { code, notes } = await m.run(erase(`--payload-value ${ANN}`));
-  for (const [, command] of notes.matchAll(/(?:Discard|Erase): +npx oncehook (.*)/g))
-    await m.run(`${command} --yes`).catch(() => undefined);
+  const follow = async (advice: string): Promise<void> => {
+    for (const [, command] of advice.matchAll(/^ +(?:Discard:|Erase:)? *npx oncehook (.*)/gm))
+      await follow((await m.run(`${command} --yes`)).notes);
+  };
+  await follow(notes);
   api.isDown = false;
   await m.pass(90);
 
-  expect([code, api.sent]).toEqual([2, expect.arrayContaining([BOB])]);
+  expect([code, api.sent, (await m.run(erase(`--payload-value ${ANN}`))).code]).toEqual([2, [BOB], 0]);
+});
+
+it.each([
+  ['a child without a row', 1],
+  ['a message whose record is gone', 0],
+])('an erasure by value names %s, if the payload of its event has expired', async (_name, minutes) => {
+  const api = { isDown: true };
+  const consumer = onceConsumer({
+    async receipt({ payload }, work) {
+      if (api.isDown) throw new Permanent('down');
+      work.emit('mail', payload);
+    },
+    async mail() {},
+  });
+  const m = await anUntaggedMailer({ consumer });
+  m.release('chain', { on: { paid: async (_event, work) => work.emit('receipt', { to: ANN }) }, tags: () => [] });
+  await m.buy('a').then(() => m.pass(1));
+  for (let day = 0; day < 32; day += 1) await m.passDays(1);
+  if (minutes === 0)
+    await m.stage.client.send(
+      new DeleteItemCommand({ TableName: HISTORY_CONFIG.table, Key: { id: { S: 'ledger#a' } } }),
+    );
+  api.isDown = false;
+  await m.run(REDRIVE).then(() => m.pass(minutes));
+
+  const { code, notes } = await m.run(erase(`--payload-value ${ANN}`));
+  await m.pass(5);
+
+  expect([code, notes]).toEqual([2, expect.stringContaining('Could not search the queued copy of')]);
+  expect([(await m.run(erase(`--payload-value ${ANN}`))).code, await m.placesOf(ANN)]).toEqual([0, []]);
 });
