@@ -18,8 +18,12 @@ const neon = others('@neondatabase/serverless');
 const aPrismaClient = (members: object) =>
   Object.assign(Object(PRISMA_6.library.share({ connectionString: URL, max: 1 }).client), members);
 
-/** The default client of Prisma 6. Its engine is not on npm, and is not loaded. */
-const aNativePrismaClient = () => new (others('@prisma/client').PrismaClient)({ datasourceUrl: URL });
+/** The default client of Prisma 6. Its engine is not on npm, so loading it fails. */
+function aNativePrismaClient() {
+  const client = new (others('@prisma/client').PrismaClient)({ datasourceUrl: URL });
+  client.$connect().catch(() => undefined);
+  return client;
+}
 
 /** What the application's log shows when `run` fails while the database is being opened. */
 function loggedFor(run: () => unknown): string {

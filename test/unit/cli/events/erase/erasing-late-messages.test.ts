@@ -208,9 +208,9 @@ it("the advice for one message of an event spares the other customers' messages"
     async missed(_message, work) {
       for (const n of [0, 1]) work.emit('mail', n);
     },
-    async mail({ payload }, work) {
-      const to = await work.step('address', async () => (payload === 0 ? ANN : BOB));
-      if (api.isDown) throw new Error('503');
+    async mail({ payload }) {
+      const to = payload === 0 ? ANN : BOB;
+      if (api.isDown) throw new Error(`503 for ${to}`);
       api.sent.push(to);
     },
   });
@@ -229,6 +229,7 @@ it("the advice for one message of an event spares the other customers' messages"
   await m.pass(90);
 
   expect([code, api.sent, (await m.run(erase(`--payload-value ${ANN}`))).code]).toEqual([2, [BOB], 0]);
+  expect(await m.json('dlq list --queue outbox')).toEqual([]);
 });
 
 it.each([
@@ -259,4 +260,21 @@ it.each([
 
   expect([code, notes]).toEqual([2, expect.stringContaining('Could not search the queued copy of')]);
   expect([(await m.run(erase(`--payload-value ${ANN}`))).code, await m.placesOf(ANN)]).toEqual([0, []]);
+});
+
+it('a cleared message of an expired event blocks no erasure by value', async () => {
+  const m = await aShippingChain();
+  await m.buy('a').then(() => m.pass(4));
+  expect((await m.run('inbox clear outbox: ledger#a#1 --reason again --yes')).code).toBe(0);
+  await m.wait(32);
+
+  expect((await m.run(erase(`--payload-value ${BOB}`))).code).toBe(0);
+});
+
+it('an erasure by value names a failing message of a source without history', async () => {
+  const m = await aShippingChain({ history: false, tags: undefined });
+  m.api.down.set('receipt', 'down');
+  await m.buy('a').then(() => m.pass(1));
+
+  expect((await m.run(erase(`--payload-value ${BOB}`))).notes).toContain('Could not search the queued copy of');
 });
