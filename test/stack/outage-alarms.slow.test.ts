@@ -23,7 +23,10 @@ import { collectWrittenLines } from '../support/written-lines.ts';
 
 const built = aStack();
 const { stack } = built;
-const alarms = [...resolvedAlarms(built)].filter(([, { TreatMissingData }]) => TreatMissingData !== 'breaching');
+// No keeper runs here, and nothing else that reports a heartbeat.
+const alarms = [...resolvedAlarms(built)].filter(
+  ([name, { TreatMissingData }]) => name !== 'KeeperSilent' && TreatMissingData !== 'breaching',
+);
 const NAMESPACE = `Oncehook/${stack.stackName}`;
 const EVENTS = 10;
 const retryFor = hours(20);
