@@ -136,10 +136,10 @@ export function describeOperatorCommands(deployed: () => Deployed): void {
     });
 
     it('applies a message that the consumer has emitted', async () => {
-      await shop.deliver('order.packed', 'p1');
+      await shop.deliver('order.packed', 'packed1');
 
-      await shop.expectCommits('mailed', { p1: 1 });
-      await shop.expectStatus('processed', 'outbox:#shop#p1#1', 'outbox:#shop#p1#1.769d28-1');
+      await shop.expectCommits('mailed', { packed1: 1 });
+      await shop.expectStatus('processed', 'outbox:#shop#packed1#1', 'outbox:#shop#packed1#1.769d28-1');
     });
 
     it('has the consumer park a held message, and apply it after a redrive', async () => {
