@@ -1,6 +1,7 @@
 import type { FunctionComponent, VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Session } from '../../base/views.ts';
+import { ParkedPage } from './components/park-advice.tsx';
 import { PauseBar } from './components/pause.tsx';
 import { SearchBox } from './components/search-box.tsx';
 import { Empty, Loaded } from './components/states.tsx';
@@ -112,9 +113,11 @@ export function App(): VNode {
           </Empty>
         ) : (
           <IsDisconnected.Provider value={resource.error !== undefined}>
-            <PauseBar session={session}>
-              {(control) => <current.Component session={session} query={query} pauseControl={control} />}
-            </PauseBar>
+            <ParkedPage.Provider value={session.parkedPage}>
+              <PauseBar session={session}>
+                {(control) => <current.Component session={session} query={query} pauseControl={control} />}
+              </PauseBar>
+            </ParkedPage.Provider>
           </IsDisconnected.Provider>
         )}
       </main>

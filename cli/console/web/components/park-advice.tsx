@@ -1,19 +1,21 @@
 /** Shows a section of the manual's page on parked work. The console has no other way to open the manual. */
-import type { VNode } from 'preact';
+import { createContext, type VNode } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { EventRow } from '../../../base/views.ts';
 import { linkToSection, parkSection } from '../../../records/park-section.ts';
 import { useKept } from '../use-kept.ts';
-import { useResource } from '../use-resource.ts';
 
 /** The page's Markdown, which `build-web.ts` supplies. */
 declare const PARKED_PAGE_TEXT: string;
+
+export const ParkedPage = createContext('');
 
 type Props = Pick<EventRow, 'parkReason' | 'lastError' | 'eventId'> & { readonly place?: string };
 
 /** It renders only the Markdown that this page uses. */
 export function ParkAdvice({ parkReason, lastError, eventId, place = eventId }: Props): VNode | null {
   const [isOpen, setOpen] = useKept(`advice for ${place}`);
-  const page = useResource<string>(isOpen ? 'api/parked-page' : undefined).data;
+  const page = useContext(ParkedPage);
   const section = parkSection(parkReason ?? '', lastError, eventId);
   const text = PARKED_PAGE_TEXT.split(/^#{2,3} /m).find((each) => each.startsWith(`\`${section}\`\n`));
   if (text === undefined) return null;
