@@ -88,6 +88,7 @@ it('passes with the two documented policies, runs no user code and leaves nothin
   ]);
   expect(aws.gateway.calls.take().filter(({ action }) => action === 'SendMessage')).toHaveLength(20);
   expect([aws.gateway.iam.denied, await traces()]).toEqual([[], []]);
+  expect(aws.logs.entries.filter(({ text }) => text.includes('outside-write'))).toEqual([]);
 });
 
 it('lists the probes that got a validation error, and does not count them as checked', async () => {

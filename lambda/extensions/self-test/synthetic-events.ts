@@ -22,6 +22,7 @@ import { COPIES, REQUEUES, type Scenario, SELF_TEST_SOURCE, type SelfTestRespons
 import { seconds } from '../../core/time.ts';
 import { memberAt } from '../../core/unknown-value.ts';
 import type { WorkParts } from '../../function-parts.ts';
+import { inScope } from '../../process/handler/handler-scope.ts';
 import { hmac } from '../../providers/hmac.ts';
 import type { QueueHost, ReceiveHost } from './host.ts';
 import { describeError } from './permissions.ts';
@@ -168,10 +169,9 @@ function sourcesOf(process: Source['process'], TableName: string): Sources {
     const update = { TableName, UpdateExpression: 'ADD writes :one' };
     const values = { ':one': 1 };
     const item = await work.get({ TableName, Key, attributes: [] });
-    if (item === undefined)
-      await dynamodb.send(
-        new UpdateItemCommand({ ...update, Key: encodeItem(Key), ExpressionAttributeValues: encodeItem(values) }),
-      );
+    const encoded = { ...update, Key: encodeItem(Key), ExpressionAttributeValues: encodeItem(values) };
+    // The emulator would report this write as a handler's mistake.
+    if (item === undefined) await inScope(undefined, () => dynamodb.send(new UpdateItemCommand(encoded)));
     work.write({ Update: { ...update, Key, ExpressionAttributeValues: values } });
     return { value: item !== undefined };
   };
