@@ -278,3 +278,13 @@ it('an erasure by value names a failing message of a source without history', as
 
   expect((await m.run(erase(`--payload-value ${BOB}`))).notes).toContain('Could not search the queued copy of');
 });
+
+it('an erasure by value names the queued copy of a message that was cleared while it failed', async () => {
+  const m = await aShippingChain({ history: false, tags: undefined });
+  m.api.down.set('receipt', 'down');
+  await m.buy('a').then(() => m.pass(1));
+  const [{ eventId }] = await m.json('inbox list --source outbox:');
+  await m.run(`inbox clear outbox: ${eventId} --reason again --yes`);
+
+  expect((await m.run(erase(`--payload-value ${BOB}`))).notes).toContain('Could not search the queued copy of');
+});
