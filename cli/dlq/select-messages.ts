@@ -115,7 +115,7 @@ export function noSuchMessage(id: string, filter: DlqFilter): UserError {
   );
   const where = tenant === undefined ? 'the DLQ' : 'the DLQ for this tenant';
   return new UserError(
-    `Message not found in ${where}: ${printable(shellWord(id))}. ${pastedIdAdvice(id) ?? `Check the ID with \`${list}\`.`}`,
+    `Message not found in ${where}: ${printable(shellWord(id))}. ${pastedIdAdvice(id) ?? `Check the ID with \`${list}\`. If it was discarded, see "Undo a discard" in the manual.`}`,
   );
 }
 

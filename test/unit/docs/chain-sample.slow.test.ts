@@ -16,10 +16,10 @@ import { loadModule, loadSample } from './load-sample.ts';
 
 beforeEach(() => void captureWarnings());
 
-async function aShop(consumer: Consumer, topic = 'shipment.requested') {
+async function aShop(consumer: Consumer, topic = 'shipment.requested', repairs = {}) {
   const paid: Handler<{ orderId: string }> = async ({ body: { orderId } }, work) => work.emit(topic, { orderId });
   const receiver = await testReceiver({
-    sources: defineSources({ shop: { provider: standardWebhooks(), on: { paid } } }),
+    sources: defineSources({ shop: { provider: standardWebhooks(), on: { paid }, repairs } }),
     consumer,
     tables: { orders: { partitionKey: 'orderId' } },
     redirectSdk: false,
@@ -134,4 +134,24 @@ it.each([
   await receiver.drain();
 
   expect(mail.keys.size).toBe(keys);
+});
+
+it("the manual's repair sends a swallowed email, and ships nothing again", async () => {
+  const [carrier, mail] = [anApi(), anApi()];
+  const globals = {
+    requestShipment: carrier.call,
+    sendTracking: (...args: string[]) => mail.call(...args).catch(() => {}),
+  };
+  const { consumer = expect.fail() } = loadSample<Consumer>('const shipOrder', globals);
+  const sample = blocksOf('docs/operations/stop-and-discard.md').find(({ code }) => code.includes('emitTracking'));
+  const { emitTracking } = loadModule(sample?.code ?? '');
+  const { receiver, pay } = await aShop(consumer, 'shipment.requested', { again: { paid: emitTracking } });
+  mail.isDown = true;
+  await pay('o1').then(() => receiver.drain());
+  mail.isDown = false;
+
+  receiver.repair('again', 'shop');
+  await receiver.drain();
+
+  expect([carrier.requests, mail.requests, mail.keys.size, receiver.parked]).toEqual([1, 2, 1, []]);
 });

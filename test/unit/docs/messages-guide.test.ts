@@ -1,7 +1,8 @@
 /** Follows "Send a message again". */
 import { expect, it } from 'vitest';
 import { aCreditShop, HANDLERS, OWED } from '../../support/docs/a-credit-shop.ts';
-import { commandWith } from '../../support/docs/pages.ts';
+import { commandWith, textOf } from '../../support/docs/pages.ts';
+import { aMailer, mail } from '../../support/history/a-mailer.ts';
 
 const PAGE = 'docs/operations/stop-and-discard.md';
 
@@ -31,6 +32,18 @@ it.each([
   await m.follow('events replay stripe ada --reason mistake').then(m.settle);
 
   expect(await m.accounts()).toEqual({ ada });
+});
+
+it("a repair sends a consumed receipt again once its consumer's alsoOnce name is free", async () => {
+  const m = await aMailer({ name: 'receipt:in_1', hasSteps: true });
+  m.release('next', { on: { paid: mail('receipt') }, repairs: { again: { paid: mail('receipt') } } });
+  await m.payAs('cus_7', 'a').then(() => m.pass(2));
+  const [clear = ''] = /inbox clear also:outbox [^`]+/.exec(textOf(PAGE)) ?? [];
+
+  await m.run(`${clear.replace('NAME', 'receipt:in_1')} --yes`);
+  await m.run('events repair again ledger a --yes').then(() => m.pass(5));
+
+  expect(m.api.sent).toHaveLength(2);
 });
 
 it('after the dedup window, the repair reports that it cannot send the receipt', async () => {
