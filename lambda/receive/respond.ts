@@ -6,7 +6,13 @@
 
 import { OUTCOME_HEADER } from '../contract.ts';
 import { assertNever } from '../core/assert-never.ts';
-import type { DeliveryOutcome, EventOutcome, HandshakeResponse, Rejection } from '../core/outcome.ts';
+import {
+  type DeliveryOutcome,
+  type EventOutcome,
+  type HandshakeResponse,
+  isAcknowledged,
+  type Rejection,
+} from '../core/outcome.ts';
 
 /** A Lambda response for API Gateway, in payload format 2.0. */
 export interface HttpResponse {
@@ -70,16 +76,8 @@ const handshakeResponse = ({ status, contentType, headers, body }: HandshakeResp
 });
 
 function replyToEvent(outcome: EventOutcome, successStatus: number): Reply {
+  if (isAcknowledged(outcome)) return { status: successStatus, outcome: outcome.kind };
   switch (outcome.kind) {
-    case 'processed':
-    case 'duplicate':
-    case 'superseded':
-    case 'ignored':
-    case 'queued':
-    case 'parked':
-    case 'already-parked':
-    case 'expired':
-      return { status: successStatus, outcome: outcome.kind };
     case 'failed':
       return { status: 500, outcome: 'failed' };
     case 'retry-later':

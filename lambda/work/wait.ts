@@ -20,7 +20,7 @@ import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
-import type { EventOutcome } from '../core/outcome.ts';
+import { type EventOutcome, isAcknowledged } from '../core/outcome.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import {
@@ -116,16 +116,8 @@ export async function endMessage(
     retryDelay(deps, { rule, caller: { kind: 'worker', receives } }, cause);
   const hopUntil = (notBefore: EpochMs, early?: EarlyRetry): Promise<MessageOutcome> =>
     hop(deps, received, afterAttempt(wait, notBefore, early), { until: notBefore, receives, isFirst: true });
+  if (isAcknowledged(outcome)) return 'done';
   switch (outcome.kind) {
-    case 'processed':
-    case 'duplicate':
-    case 'superseded':
-    case 'ignored':
-    case 'queued':
-    case 'parked':
-    case 'already-parked':
-    case 'expired':
-      return 'done';
     case 'failed': {
       const { nextAttemptAt } = outcome;
       const delay = delayAfter(outcome);
