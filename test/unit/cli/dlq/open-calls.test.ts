@@ -42,6 +42,17 @@ describe.each(['event', 'message'] as const)("the call of the %s's step", (calle
     for (const command of ['dlq list', 'dlq show order-7']) expect((await k.run(command)).printed).toContain(line);
   });
 
+  it('is shown by inbox show after a discard', async () => {
+    const k = await anOrder('timeout');
+    await k.pass(65).then(k.keep);
+    const [{ source, eventId }] = await k.json('inbox list');
+    await k.run(`dlq discard --queue ${caller === 'event' ? 'events' : 'outbox'} --all --reason mistake --yes`);
+
+    expect((await k.run(`inbox show ${source} ${eventId}`)).printed.join('\n')).toMatch(
+      new RegExp(`discarded.*step ship may have acted: key ${k.call.key}`, 's'),
+    );
+  });
+
   it('is shown while it is still retried, and not once it has succeeded', async () => {
     const k = await anOrder('timeout', 'success');
 
