@@ -8,6 +8,7 @@ import type { FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { Clock, Telemetry } from '../core/ports.ts';
 import type { QueuedEnvelope } from '../core/queue/envelope.ts';
 import { type WaitState, withParked } from '../core/queue/wait-state.ts';
+import { isAccepted } from '../core/risks.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
 import type { IdentifiedDelivery, RecordOutcomes } from '../identity/identify.ts';
 import { withRemovedKeys } from '../identity/removed-key.ts';
@@ -39,6 +40,11 @@ export const EXPIRED_BATCH = {
 /** Whether the entry comes from a batch redriven so late that its applied entries may have no inbox rows left. */
 export const isFromExpiredBatch = ({ parked }: WaitState): boolean =>
   parked?.reason === EXPIRED_BATCH.reason && parked.lastError?.name === EXPIRED_BATCH.lastError.name;
+
+/** Whether the entry only came with its late batch, and no operator has decided about it yet. */
+export const isUndecided = (wait: WaitState): boolean => isFromExpiredBatch(wait) && !isAccepted('age', wait.accepted);
+
+export const isRedriven = (wait: WaitState): boolean => wait.parked !== undefined && !isUndecided(wait);
 
 /** The error for the dead letter. An entry keeps its batch's, so that no redrive of all expired events applies it. */
 export const errorOfEntry = (
