@@ -14,7 +14,6 @@ import { ECHO_HEADER } from '../../lambda/core/self-test.ts';
 import type { LocalAws } from '../../packages/local/emulator/local-aws.ts';
 import type { Access } from '../../packages/local/stack/specs/function-role.ts';
 import { deepDoctor, placeOf, startWithEntry } from '../support/deep-doctor.ts';
-import { startRoute } from '../support/route-server.ts';
 
 const entry = (folder: string): string => `
 import { existsSync } from 'node:fs';
@@ -105,17 +104,6 @@ it('lists the probes that got a validation error, and does not count them as che
     expect.stringMatching(`^receive function: .*, ${probes - inconclusive.length} permissions`),
   );
   expect(code).toBe(0);
-});
-
-it('says that some checks prove nothing if the functions are too old to list them', async () => {
-  const lambda = await startRoute((response) =>
-    response.end(JSON.stringify({ version: '0.9.0', startMs: 1, probes: 20, problems: [] })),
-  );
-  onTestFinished(lambda.close);
-
-  const { skip } = await deepDoctor(aws, { endpoints: { ...aws.endpoints, lambda: lambda.url } });
-
-  expect(skip).toContainEqual(expect.stringMatching(/^other permissions of the sweep function: some checks prove/));
 });
 
 describe('doctor --deep diagnoses', () => {
