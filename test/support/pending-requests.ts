@@ -6,6 +6,7 @@
  * Neither does a request that the test holds with `wait`, because a function may give up on that one.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { inRound } from './count-rounds.ts';
 
 /**
  * How many microtasks a response takes. It must be more than a function needs to return, or the response would arrive
@@ -25,13 +26,13 @@ export const mustAwaitRequests =
     throw new Error(`the function returned without awaiting ${[...pending].map(({ name }) => name).join(', ')}`);
   };
 
-/** Delays a fake's response, and counts the request as pending until then. Outside a wrapped function, it does nothing. */
+/** Delays a fake's response, and counts the request as pending until then. Outside a wrapped function, only `countRounds` sees it. */
 export function trackRequest<Response>(name: string, response: Promise<Response>): Promise<Response> {
   const pending = pendingRequests.getStore();
-  if (pending === undefined) return response;
+  if (pending === undefined) return inRound(name, response);
   const request = { name };
   pending.add(request);
-  return response.finally(async () => {
+  return inRound(name, response).finally(async () => {
     for (let n = 0; n < RESPONSE_MICROTASKS; n += 1) await undefined;
     pending.delete(request);
   });

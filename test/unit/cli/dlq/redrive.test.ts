@@ -156,7 +156,7 @@ describe('dlq redrive', () => {
     expect(scene.queues.events.sent).toHaveLength(2);
   });
 
-  it('stops after the current batch of ten on Ctrl-C', async () => {
+  it('stops after the current batch of 20 on Ctrl-C', async () => {
     for (let n = 0; n < 25; n += 1) dlq().put(parked(`evt_${n}`));
     const operator = scene.operate();
     scene.queues.events.before = () => operator.interruption.abort();
@@ -166,10 +166,10 @@ describe('dlq redrive', () => {
     expect([code, ...operator.noted.slice(-2)]).toEqual([
       2,
       'Interrupted. Run the command again to continue.',
-      '10 redriven',
+      '20 redriven',
     ]);
-    expect(scene.queues.events.sent).toHaveLength(10);
-    expect(dlq().visible()).toHaveLength(15);
+    expect(scene.queues.events.sent).toHaveLength(20);
+    expect(dlq().visible()).toHaveLength(5);
   });
 
   it('reports progress every 100 messages', async () => {
