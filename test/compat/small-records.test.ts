@@ -1,9 +1,13 @@
-/** Opens the formats that are too small for a fixture. Each value is as release 0.23.1 stores it, so never edit one. */
+/** Opens the formats that are too small for a fixture. Each value is as release 0.23.1 stores it, unless its test names another, so never edit one. */
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { LambdaClient } from '@aws-sdk/client-lambda';
 import { expect, it } from 'vitest';
 import { createOperatorWorker } from '../../cli/aws/operator-worker.ts';
 import { createDocumentCache } from '../../lambda/adapters/provider-keys/document-cache.ts';
 import { defineSources, type Handler, hmac } from '../../lambda/oncehook.ts';
+import { countDuplicates } from '../../packages/local/emulator/console/duplicate-counts.ts';
 import { TABLES } from '../support/config.ts';
 import { createMemoryStage } from '../support/dynamodb-stage.ts';
 import { SHOP } from '../support/flows/a-receiver.ts';
@@ -42,4 +46,16 @@ it('reads the note of a pause', async () => {
   const worker = createOperatorWorker(new LambdaClient(), EVENTS, { client, table: TABLES.sequences, isLocal: false });
 
   expect(await worker.readNote()).toEqual(note);
+});
+
+it("counts the duplicates in the emulator's file of 0.26.0, but not the first delivery of an ignored event", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'oncehook-duplicates-'));
+  writeFileSync(
+    join(folder.path, 'duplicates.jsonl'),
+    '{"v":1}\n{"key":"shop#e1"}\n{"key":"shop#e2","isIgnored":true}\n{"key":"shop#e2","isIgnored":true}\n{"key":"shop#e2","isIgnored":true}\n{"key":"shop#e3","isIgnored":true}\n',
+  );
+
+  const count = countDuplicates({ subscribe: () => () => {} }, folder.path);
+
+  expect(['e1', 'e2', 'e3'].map((id) => count('shop', id))).toEqual([1, 2, 0]);
 });

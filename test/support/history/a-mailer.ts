@@ -11,7 +11,7 @@ import { type Consumer, type Handler, onceConsumer } from '../../../lambda/onceh
 import { queueIn } from '../cli/a-queue.ts';
 import { CONFIG, TABLES } from '../config.ts';
 import { mustAwaitRequests } from '../pending-requests.ts';
-import { loadBundle } from '../releases/bundles.ts';
+import { loadEarlierRuntime } from '../releases/bundles.ts';
 import { aLedger } from './a-bad-release.ts';
 
 /** Emits a message to the payload's address, in its customer's FIFO group. */
@@ -165,6 +165,6 @@ export async function aMailer({ isFifo = false, hasSteps = false, name = '', ...
 /** Its worker is that of 0.25.0, whose replays sent their event's messages again, perhaps with a corrected payload. */
 export async function aCorrectingMailer(options: Options = {}) {
   const m = await aMailer(options);
-  m.deployWorker(loadBundle('runtime').createWorkFunction);
+  m.deployWorker(loadEarlierRuntime('0.25.0').createWorkFunction);
   return m;
 }
