@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shell } from '../../support/packages/shell.ts';
@@ -23,9 +23,16 @@ assert(given !== undefined, 'Usage: record-templates.ts CHECKOUT');
 const checkout = resolve(given);
 const templates = Object.keys((await import(join(checkout, 'cli/base/templates.ts'))).TEMPLATES);
 
+/** A template can refuse its live stage until its owner has replaced some empty settings. */
+function fillInSettings(file: string): void {
+  const app = readFileSync(file, 'utf8').replace("CUTOVER: ''", "CUTOVER: '2027-03-01T06:00:00Z'");
+  writeFileSync(file, app.replaceAll(/(?<=[A-Z]: )''/g, "'https://example.com'"));
+}
+
 const parent = mkdtempSync(join(tmpdir(), 'oncehook-templates-'));
 try {
   for (const name of templates) await shell(`npm run init -- '${join(parent, name)}' --template ${name}`, checkout);
+  for (const name of templates) fillInSettings(join(parent, name, 'bin/app.ts'));
   execFileSync('tar', ['-czf', ARCHIVE, '--exclude=*.tgz', '--owner=0', '--group=0', '-C', parent, ...templates]);
 } finally {
   rmSync(parent, { recursive: true });

@@ -33,7 +33,8 @@ async function aShop() {
       work.write(addTo(id, 1));
       work.emit('receipt', { email });
     };
-    const ledger = { provider: runtime.hmac(SHOP), on: { paid }, tags: ({ body }) => [Object(body).email] };
+    const tags = ({ body }: { readonly body: unknown }) => [Object(body).email];
+    const ledger = { provider: runtime.hmac(SHOP), on: { paid }, tags };
     const batch = { ...ledger, provider: runtime.hmac({ ...SHOP, batch: '$' }), process: 'queued' } as const;
     return runtime.defineSources({ ledger, batch });
   };
@@ -154,7 +155,7 @@ describe.each(shapes)('in the shape %s', (shape) => {
       await old.run('pause --topic receipt --reason outage');
       await old.pass(hours(1));
     });
-    const [{ lastError }] = (await h.stage.items(TABLES.inbox)).filter(({ source }) => source === 'outbox:');
+    const { lastError } = Object((await h.stage.items(TABLES.inbox)).find(({ source }) => source === 'outbox:'));
     expect(await h.json('inbox list --source outbox:')).toMatchObject([{ lastError: { at: lastError.occurredAt } }]);
     expect(lastError.at).not.toBe(lastError.occurredAt);
 
