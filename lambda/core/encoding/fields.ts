@@ -23,3 +23,10 @@ export function createFieldReader(unreadable: (what: string) => Error) {
     fields[name] === undefined ? undefined : read(fields, name);
   return { text, count, time, optional };
 }
+
+/** Leaves out the fields whose value is `undefined`, which DynamoDB cannot store. */
+export function withoutUndefined(fields: Fields): Fields {
+  const defined: Record<string, unknown> = {};
+  for (const name in fields) if (fields[name] !== undefined) defined[name] = fields[name];
+  return defined;
+}

@@ -4,6 +4,7 @@
  */
 
 import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { REMOVE } from '../../../adapters/dynamodb/build-update.ts';
 import type { WireItem } from '../../../adapters/dynamodb/wire-item.ts';
 import { HISTORY } from '../../../contract.ts';
 import { OncehookError } from '../../../core/errors.ts';
@@ -76,28 +77,28 @@ export function buildSave(
   const { key, revision, expiresAt, tagHashes, bodyId } = record;
   const tags = tagHashes ?? record.tags;
   const { partition, position } = indexKeysOf(timelineOf(record), key, record.receivedAt, record.itemIndex);
-  const attributes: Readonly<Record<string, AttributeValue | undefined>> = {
+  const attributes: Readonly<Record<string, AttributeValue | typeof REMOVE>> = {
     revision: { N: String(revision + 1) },
     record: encodeRecord(record),
-    [HISTORY.timeIndex]: record.isMoved === true ? undefined : { S: partition },
+    [HISTORY.timeIndex]: record.isMoved === true ? REMOVE : { S: partition },
     [HISTORY.indexSortKey]: { S: position },
-    [HISTORY.ttlAttribute]: expiresAt === undefined ? undefined : { N: String(expiresAt) },
+    [HISTORY.ttlAttribute]: expiresAt === undefined ? REMOVE : { N: String(expiresAt) },
     [HISTORY.bodyIndex]: stringValue(bodyId),
     ...Object.fromEntries(HISTORY.tagIndexes.map((name, n) => [name, stringValue(tags[n])])),
-    ...(payload === 'erase' && { envelope: undefined, payload: undefined }),
+    ...(payload === 'erase' && { envelope: REMOVE, payload: REMOVE }),
     ...((payload === 'erase' || payload?.replacesExpired === true) &&
-      Object.fromEntries(EFFECTS_ATTRIBUTES.map((name) => [name, undefined]))),
+      Object.fromEntries(EFFECTS_ATTRIBUTES.map((name) => [name, REMOVE]))),
     ...(typeof payload === 'object' && {
       envelope: { S: encodeWithoutBody(payload.envelope) },
-      payload: payload.gzipped === undefined ? undefined : { B: payload.gzipped },
+      payload: payload.gzipped === undefined ? REMOVE : { B: payload.gzipped },
     }),
-    ...Object.fromEntries([...slots].map(([slot, B]) => [slotAttribute(slot), B === undefined ? undefined : { B }])),
+    ...Object.fromEntries([...slots].map(([slot, B]) => [slotAttribute(slot), B === undefined ? REMOVE : { B }])),
   };
   const sets: string[] = [];
   const removes: string[] = [];
   const values: WireItem = revision === 0 ? {} : { ':seen': { N: String(revision) } };
   for (const [name, value] of Object.entries(attributes)) {
-    if (value === undefined) removes.push(`#${name}`);
+    if (value === REMOVE) removes.push(`#${name}`);
     else {
       sets.push(`#${name} = :${name}`);
       values[`:${name}`] = value;
@@ -131,7 +132,7 @@ function encodeRecord({ key, revision, expiresAt, tags, tagHashes, bodyId, ...fi
   return { S: JSON.stringify({ v: VERSION, ...fields }) };
 }
 
-const stringValue = (S: string | undefined): AttributeValue | undefined => (S === undefined ? undefined : { S });
+const stringValue = (S: string | undefined): AttributeValue | typeof REMOVE => (S === undefined ? REMOVE : { S });
 
 /** @throws OncehookError `ROW_UNREADABLE` for a version that this code does not know. */
 export function decodeHistoryRecord(item: WireItem): HistoryRecord {
