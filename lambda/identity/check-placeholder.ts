@@ -2,7 +2,7 @@
  * A placeholder and its content share an event ID, and the content makes the placeholder needless. So the placeholder waits in
  * the queue, without an inbox row or a history record, and is then dropped if the content has claimed the row. The worker
  * starts the wait, so that the content also comes first after a pause or a backlog. Content that comes later gets a second ID,
- * and `process/attempt.ts` then supersedes a placeholder that has not finished.
+ * and `process/check-before-run.ts` then supersedes a placeholder that has not finished.
  */
 
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';

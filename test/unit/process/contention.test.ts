@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CommitResult, SendCommit } from '../../../lambda/adapters/dynamodb/send-commit.ts';
 import { milliseconds, plus } from '../../../lambda/core/time.ts';
-import { sendWithRetries } from '../../../lambda/process/commit.ts';
+import { sendWithRetries } from '../../../lambda/process/retry-commit.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createSimulatedTime, seededRandom } from '../../support/simulated-time.ts';
 
