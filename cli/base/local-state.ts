@@ -1,5 +1,5 @@
+import { valueAt } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BundlingOptions } from '../../lib/bundling/options.ts';
 
 /** The state file of a running local emulator. `cli/aws/resources.ts` reads more of it. */

@@ -3,13 +3,12 @@
 import { entryHashOf, inboxEventId } from '../../lambda/core/inbox/inbox-key.ts';
 import { withoutTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource } from '../../lambda/core/repair.ts';
-import { fieldsOf } from '../../lambda/core/unknown-value.ts';
+import { fieldsOf, valueAt } from '../../lambda/core/unknown-value.ts';
 import { readBody } from '../../lambda/identity/parse-body.ts';
 import { adyen } from '../../lambda/providers/adyen.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-id.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { meta } from '../../lambda/providers/meta.ts';
 import { twilio } from '../../lambda/providers/twilio.ts';
 import { twitch } from '../../lambda/providers/twitch.ts';

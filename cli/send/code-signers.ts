@@ -1,5 +1,5 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { isRecord } from '../../lambda/core/unknown-value.ts';
+import { isRecord, valueAt } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { signAsTwilio } from '../../lambda/extensions/forward/sign-twilio.ts';
 import { adyenSignature, ITEM } from '../../lambda/providers/adyen.ts';
@@ -7,7 +7,6 @@ import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { ProviderPreset } from '../../lambda/providers/engine/preset.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 import { sslcommerzSignature } from '../../lambda/providers/sslcommerz.ts';

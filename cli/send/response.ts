@@ -1,7 +1,7 @@
 import { OUTCOME_HEADER } from '../../lambda/contract.ts';
 import type { HttpResult } from '../../lambda/core/http.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
+import { valueAt } from '../../lambda/core/unknown-value.ts';
 import { printable } from '../base/printable.ts';
 import { jsonBody } from './json-body.ts';
 

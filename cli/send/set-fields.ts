@@ -2,11 +2,10 @@
 
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { exceededJsonLimit } from '../../lambda/core/encoding/json-limits.ts';
-import { isRecord } from '../../lambda/core/unknown-value.ts';
+import { isRecord, valueAt } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { describeInvalidJson, jsonBody } from './json-body.ts';
 
 export interface ChangedBody {

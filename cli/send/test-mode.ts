@@ -1,9 +1,8 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { isRecord } from '../../lambda/core/unknown-value.ts';
+import { isRecord, valueAt } from '../../lambda/core/unknown-value.ts';
 import type { EventFixture } from '../../lambda/extensions/history/fixture.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { jsonBody } from './json-body.ts';
 
 /**

@@ -1,9 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { fieldsOf, memberAt } from '../../lambda/core/unknown-value.ts';
+import { fieldsOf, memberAt, valueAt } from '../../lambda/core/unknown-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BundlingOptions } from '../../lib/bundling/options.ts';
 import { findUp } from '../../lib/bundling/packages.ts';
 import { projectRoot } from '../../lib/bundling/project-root.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
-import { valueAt } from '../../lambda/providers/engine/read-location.ts';
+import { valueAt } from '../../lambda/core/unknown-value.ts';
 import { readJson } from './read-json.ts';
 
 export type PackageName = 'oncehook' | 'oncehook-local' | 'oncehook-postgres';

@@ -16,3 +16,10 @@ export const fieldsOf = (value: unknown): Fields => Object(value);
 /** Reads a nested member, which may be inherited. Returns `undefined` if any part of the path is missing. */
 export const memberAt = (target: unknown, ...path: readonly PropertyKey[]): unknown =>
   path.reduce<unknown>((value, name) => Reflect.get(fieldsOf(value), name), target);
+
+/** Reads a path in parsed data. Unlike {@link memberAt}, it follows only own properties, and so never reaches a prototype. */
+export const valueAt = (data: unknown, path: readonly string[]): unknown =>
+  path.reduce<unknown>(
+    (value, name) => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined),
+    data,
+  );

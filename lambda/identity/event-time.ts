@@ -1,8 +1,9 @@
 import { assertNever } from '../core/assert-never.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
+import { valueAt } from '../core/unknown-value.ts';
 import { otherTimesOf } from '../providers/engine/other-times.ts';
 import type { EventTime, Location } from '../providers/engine/preset.ts';
-import { firstTextAt, isSeveral, textAt, valueAt } from '../providers/engine/read-location.ts';
+import { firstTextAt, isSeveral, textAt } from '../providers/engine/read-location.ts';
 
 /**
  * Returns the provider's timestamp for the event. A value that is not a valid time after 1970 is treated as absent, so

@@ -1,6 +1,6 @@
 import type { AttributeValue, Item } from '../core/encoding/attribute-value.ts';
 import { decodeOutboxRow } from '../core/outbox/outbox-row.ts';
-import { valueAt } from '../providers/engine/read-location.ts';
+import { valueAt } from '../core/unknown-value.ts';
 import type { StreamRecord } from './dispatch-batch.ts';
 
 /**

@@ -2,12 +2,12 @@ import { createHash, createPublicKey, type KeyObject, verify as verifyEcdsa } fr
 import type { DocumentRequest } from '../core/document.ts';
 import { oneOf } from '../core/options.ts';
 import type { EpochMs } from '../core/time.ts';
+import { valueAt } from '../core/unknown-value.ts';
 import { plaidIdRules } from '../upgrade/preset-id-rules.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { buildPreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, rejected, rejectedAlthoughSigned } from './engine/match-secrets.ts';
 import type { ProviderPreset } from './engine/preset.ts';
-import { valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { decodeSecret } from './engine/secret-key.ts';
 import { MAX_HEADER_LENGTH } from './engine/signed-headers.ts';

@@ -1,9 +1,9 @@
-import { isRecord } from '../core/unknown-value.ts';
+import { isRecord, valueAt } from '../core/unknown-value.ts';
 import { pathsUnder } from './engine/body-path.ts';
 import { buildPreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import { withOtherTimes } from './engine/other-times.ts';
 import type { EventTime, KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
-import { textAt, valueAt } from './engine/read-location.ts';
+import { textAt } from './engine/read-location.ts';
 import type { SquareEventType } from './event-types.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
 import { stringify as legacyQuery, parse as parseLegacyQuery } from 'node:querystring';
-import { fieldsOf } from '../core/unknown-value.ts';
+import { fieldsOf, valueAt } from '../core/unknown-value.ts';
 import { twilioIdRules } from '../upgrade/preset-id-rules.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { buildPreset, optionsOf } from './engine/define-preset.ts';
@@ -8,7 +8,7 @@ import { joinedIf } from './engine/event-id.ts';
 import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
-import { textAt, valueAt } from './engine/read-location.ts';
+import { textAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { parseUnverifiedForm } from './engine/unverified-body.ts';
 

@@ -15,8 +15,9 @@ import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundRequest } from '../core/event.ts';
 import type { HandshakeResponse, Rejection } from '../core/outcome.ts';
+import { valueAt } from '../core/unknown-value.ts';
 import type { Handshake, HandshakeMark } from '../providers/engine/handshake.ts';
-import { textAt, valueAt } from '../providers/engine/read-location.ts';
+import { textAt } from '../providers/engine/read-location.ts';
 import { decodeSecret } from '../providers/engine/secret-key.ts';
 
 /**

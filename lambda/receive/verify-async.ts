@@ -1,7 +1,7 @@
 import { withDenial } from '../core/errors.ts';
 import { summarise } from '../core/outcome.ts';
+import { valueAt } from '../core/unknown-value.ts';
 import type { AsyncInput } from '../providers/engine/code-scheme.ts';
-import { valueAt } from '../providers/engine/read-location.ts';
 import type { Verification } from '../providers/engine/scheme.ts';
 
 /** A verdict, or the reason why there is none. */

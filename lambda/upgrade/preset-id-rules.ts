@@ -2,9 +2,8 @@
  * How earlier releases identified each preset's events, oldest rule first. The locations are spelled out, and not shared
  * with the presets, because they must stay the same when a preset changes.
  */
-import { isRecord } from '../core/unknown-value.ts';
+import { isRecord, valueAt } from '../core/unknown-value.ts';
 import type { EarlierIdRule, Location } from '../providers/engine/preset.ts';
-import { valueAt } from '../providers/engine/read-location.ts';
 
 type Rules = readonly EarlierIdRule[];
 

@@ -1,6 +1,6 @@
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
-import { valueAt } from '../providers/engine/read-location.ts';
+import { valueAt } from '../core/unknown-value.ts';
 
 /**
  * Parses the messages of an SQS event.

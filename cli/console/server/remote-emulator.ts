@@ -1,5 +1,5 @@
+import { valueAt } from '../../../lambda/core/unknown-value.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
-import { valueAt } from '../../../lambda/providers/engine/read-location.ts';
 import { emulatorNotResponding } from '../../aws/explain-error.ts';
 import type { LocalState } from '../../base/local-state.ts';
 import type { Emulator } from './app.ts';

@@ -43,16 +43,6 @@ export interface PastWindow {
 
 export type ReadWindows = () => Promise<readonly PastWindow[]>;
 
-/** Shares one read among the checks of an attempt or a command. A read that failed can be tried again. */
-export function shareRead<Value>(read: () => Promise<Value>): () => Promise<Value> {
-  let reading: Promise<Value> | undefined;
-  return () =>
-    (reading ??= read().catch((error: unknown) => {
-      reading = undefined;
-      throw error;
-    }));
-}
-
 type EventTimes = Pick<InboundEvent, 'receivedAt' | 'occurredAt'>;
 
 /** Milliseconds since 2001 reach this value, in the year 33658, if a preset reads them as seconds. */

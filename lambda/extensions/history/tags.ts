@@ -5,7 +5,7 @@ import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import { splitTenant } from '../../core/inbox/tenant-keys.ts';
 import { summarise } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
-import { valueAt } from '../../providers/engine/read-location.ts';
+import { valueAt } from '../../core/unknown-value.ts';
 
 /** Longest tag in UTF-8 bytes. Its index entry then stays within one write unit. */
 export const MAX_TAG_BYTES = 256;

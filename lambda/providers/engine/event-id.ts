@@ -1,6 +1,8 @@
 /** Reads the ID that a provider gives an event. `docs/reference/providers.md` explains each preset's choice. */
+
+import { valueAt } from '../../core/unknown-value.ts';
 import type { IdLocation, Location, ProviderPreset } from './preset.ts';
-import { textAt, valueAt } from './read-location.ts';
+import { textAt } from './read-location.ts';
 
 type Headers = Readonly<Record<string, string>>;
 

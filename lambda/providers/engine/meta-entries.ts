@@ -2,11 +2,10 @@
  * Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`.
  */
 
-import { isRecord } from '../../core/unknown-value.ts';
+import { isRecord, valueAt } from '../../core/unknown-value.ts';
 import { listed } from './batch.ts';
 import { idAt } from './event-id.ts';
 import type { EventTime } from './preset.ts';
-import { valueAt } from './read-location.ts';
 
 /** The arrays in which Messenger and Instagram deliver conversations. */
 const CHANNELS = ['messaging', 'standby'];

@@ -2,18 +2,10 @@
  * Reads the values at a preset's locations in a delivery. The receiver and the CLI share this code, so that
  * `oncehook send` prints the values that the receiver will see.
  */
+import { valueAt } from '../../core/unknown-value.ts';
 import type { Location, ProviderPreset } from './preset.ts';
 
 type Headers = Readonly<Record<string, string>>;
-
-/** Returns the value at a path. Only own properties are followed, so that a path never reaches the object prototype. */
-export function valueAt(body: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>(
-    (value, name) =>
-      typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined,
-    body,
-  );
-}
 
 /** Returns the string or integer at a location, as text. Blank strings and other types count as absent. */
 export function textAt(location: Location, headers: Headers, body: unknown): string | undefined {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseJson } from '../../../lambda/core/encoding/json.ts';
+import { valueAt } from '../../../lambda/core/unknown-value.ts';
 import { github, hmac, shopify, standardWebhooks, svix, zendesk } from '../../../lambda/oncehook.ts';
-import { valueAt } from '../../../lambda/providers/engine/read-location.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { receiverOf } from './a-source.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { setFields } from '../../../cli/send/set-fields.ts';
+import { valueAt } from '../../../lambda/core/unknown-value.ts';
 import { hmac, meta } from '../../../lambda/oncehook.ts';
 import { eventsAt } from '../../../lambda/providers/engine/batch.ts';
-import { valueAt } from '../../../lambda/providers/engine/read-location.ts';
 import { receiverOf } from './a-source.ts';
 
 const preset = (body: 'json' | 'text' | 'json-or-form-payload' = 'json') =>

@@ -1,6 +1,6 @@
 import { days, seconds } from '../../../core/time.ts';
+import { valueAt } from '../../../core/unknown-value.ts';
 import { UserError } from '../../../core/user-error.ts';
-import { valueAt } from '../../../providers/engine/read-location.ts';
 import { APP_KEY_ADVICE, decodeAppKey, isAppKey, signAppJwt } from './github-app-key.ts';
 import type { ProviderApi } from './provider-api.ts';
 import { listAt, requiredTextAt, requiredTimeAt } from './read-response.ts';

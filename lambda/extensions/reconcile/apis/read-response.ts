@@ -1,6 +1,7 @@
 import { type EpochMs, epochMs } from '../../../core/time.ts';
+import { valueAt } from '../../../core/unknown-value.ts';
 import { UserError } from '../../../core/user-error.ts';
-import { textAt, valueAt } from '../../../providers/engine/read-location.ts';
+import { textAt } from '../../../providers/engine/read-location.ts';
 
 /** Returns the array at a path of an API response. @throws UserError if it is missing. */
 export function listAt(body: unknown, ...path: readonly string[]): readonly unknown[] {

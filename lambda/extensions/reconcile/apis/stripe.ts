@@ -1,5 +1,6 @@
 import { days, type EpochMs } from '../../../core/time.ts';
-import { textAt, valueAt } from '../../../providers/engine/read-location.ts';
+import { valueAt } from '../../../core/unknown-value.ts';
+import { textAt } from '../../../providers/engine/read-location.ts';
 import type { ProviderApi } from './provider-api.ts';
 import { listAt, requiredTextAt, requiredTimeAt } from './read-response.ts';
 
