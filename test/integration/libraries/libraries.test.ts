@@ -133,6 +133,7 @@ it('the results of Resend and Supabase park the event for a 401, a 429, a 5xx an
     ...quiet,
     401: 'parked',
     402: 'parked',
+    405: 'parked',
     429: 'parked',
     500: 'parked',
     503: 'parked',
@@ -144,7 +145,7 @@ it('the results of Resend and Supabase park the event for a 401, a 429, a 5xx an
   const warnings = JSON.parse(await run('node returned-errors.ts'));
 
   expect(warnings).toEqual({
-    resend: { ...expected, 402: [] },
+    resend: { ...expected, 402: [], 405: [] },
     database: expected,
     auth: expected,
     storage: expected,

@@ -39,7 +39,7 @@ const sources = defineSources({ shop: { provider: standardWebhooks(), on: { '*':
 const receiver = await testReceiver({ sources });
 
 const warnings: Record<string, Record<string, unknown>> = {};
-const responses = { 401: 401, 402: 402, 429: 429, 500: 500, 503: 503, success: 200, refusal: 422 };
+const responses = { 401: 401, 402: 402, 405: 405, 429: 429, 500: 500, 503: 503, success: 200, refusal: 422 };
 const failures = { timeout: 'stalls', cut: 'breaks off', down: 0 } as const;
 for (const [name, code] of Object.entries({ ...responses, ...failures })) {
   status = code;
