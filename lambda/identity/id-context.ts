@@ -10,7 +10,7 @@ export interface IdContext extends Pick<InboundEvent, 'headers' | 'receivedAt'> 
   readonly value: unknown;
   /** SHA-256 of the signed body, of the signed text, and of the signed text of the original request. Usually all equal. */
   readonly hashes: { readonly body: string; readonly signed: string; readonly original: string };
-  /** Distinguishes equal deliveries: the time of receipt, and with `usesRequestId` a hash of the request's ID. */
+  /** Distinguishes equal deliveries: the time of receipt, and a hash of the request's ID. */
   readonly receipt: string;
   /** Set if a queued delivery is identified again. Every ID that it may have had is then computed. */
   readonly isUpgrade: boolean;

@@ -85,7 +85,7 @@ export function identify(
   options: IdentifyOptions = {},
 ): Identified {
   const { provider } = source;
-  const { headers: allHeaders, body: rawBody, receivedAt, requestId = '' } = request;
+  const { headers: allHeaders, body: rawBody, receivedAt, requestId } = request;
   const { decoded, queryHash } = options;
   const repeated = repeatedHeader(provider, allHeaders);
   const parsed: ParsedBody =
@@ -121,7 +121,8 @@ export function identify(
   const content = decoded ?? (provider.scheme.signs === 'inflated' ? plainBytes : undefined);
   const hashes = hashesOf(content === undefined ? bodyHash : sha256Hex(content), options);
   const value = parsed.kind === 'parsed' ? parsed.value : undefined;
-  const requestHash = provider.usesRequestId === true ? `_${sha256Hex(requestId).slice(0, 8)}` : '';
+  // A queued delivery has no request ID. A queued batch brings its whole `receipt` instead.
+  const requestHash = requestId === undefined ? '' : `_${sha256Hex(requestId).slice(0, 8)}`;
   const context = {
     source,
     headers,

@@ -43,7 +43,6 @@ export const mercadoPago = definePreset({
   // The body's own ID is not signed, so every delivery is an event, and the handler fetches the resource.
   id: [],
   unnamed: 'delivery',
-  usesRequestId: true,
   type: [[{ json: ['type'] }]],
   retryHorizonHours: 24,
   redelivers: true,

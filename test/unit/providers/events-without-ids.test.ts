@@ -7,6 +7,8 @@ import {
   type Handler,
   type HmacOptions,
   hmac,
+  microsoftGraph,
+  plaid,
   stripe,
 } from '../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
@@ -33,21 +35,30 @@ const from = (requestId: string, body: string) => ({
 const outcomesOf = async (...given: Parameters<typeof receive>) =>
   (await receive(...given)).map(({ outcome }) => outcome);
 
+/** The signature does not affect the ID, and the test receiver can make only an HMAC. */
+const withHmac = (provider: AnyPreset): AnyPreset => ({ ...provider, scheme: preset({ id: 'delivery' }).scheme });
+
+it.each([
+  ["hmac({ id: 'delivery' })", preset({ id: 'delivery' }), {}],
+  ["unnamed: 'delivery'", { ...preset({ id: '$.id' }), unnamed: 'delivery' }, {}],
+  ['dropbox()', dropbox(), { list_folder: { accounts: ['dbid:1'] } }],
+  ['plaid()', withHmac(plaid()), { webhook_type: 'TRANSACTIONS', webhook_code: 'SYNC_UPDATES_AVAILABLE' }],
+  ['microsoftGraph()', withHmac(microsoftGraph()), { value: [{ changeType: 'updated', subscriptionId: 's1' }] }],
+] as const)('%s applies both of two equal deliveries that arrive in one millisecond', async (_name, provider, body) => {
+  const receiver = await createReceiver(defineSources({ shop: { provider, on } }), { shop: ['a secret, long enough'] });
+
+  for (const requestId of ['JKJaXmPLvHcESHA=', 'JKJaXmPLvHcESHB='])
+    await receiver.sendSigned('shop', from(requestId, JSON.stringify(body)));
+  await receiver.workAll();
+
+  expect(receiver.finalOutcomes().map(({ kind }) => kind)).toEqual(['processed', 'processed']);
+});
+
 describe("hmac({ id: 'delivery' })", () => {
   it("applies both Mollie's notification of a payment and the equal one of its refund", async () => {
     const provider = preset({ id: 'delivery', body: 'json-or-form' });
 
     expect(await outcomesOf(provider, ['id=tr_abc123', 'id=tr_abc123'])).toEqual(['processed', 'processed']);
-  });
-
-  it('applies equal deliveries that arrive in the same millisecond', async () => {
-    const sources = defineSources({ shop: { provider: preset({ id: 'delivery' }), on } });
-    const receiver = await createReceiver(sources, { shop: ['a secret, long enough'] });
-
-    for (const requestId of ['JKJaXmPLvHcESHA=', 'JKJaXmPLvHcESHB='])
-      await receiver.sendSigned('shop', from(requestId, '{}'));
-
-    expect(receiver.outcomes.map(({ kind }) => kind)).toEqual(['processed', 'processed']);
   });
 
   it('applies each entry of two equal batches once, although a redrive splits them again', async () => {
@@ -99,15 +110,15 @@ describe("hmac({ id: 'delivery' })", () => {
   });
 });
 
-it("testReceiver's clock stands still, so equal deliveries of dropbox() are duplicates", async () => {
+it('equal deliveries of dropbox() are two events in testReceiver too, although its clock stands still', async () => {
   const sources = defineSources({ shop: { provider: dropbox(), on } });
   await using receiver = await testReceiver({ sources, now: new Date(1_800_000_000_000) });
 
   await receiver.send('shop', {});
   await receiver.send('shop', {});
 
-  const id = expect.stringMatching(/^body_[0-9a-f]{64}_1800000000000$/);
-  expect(receiver.outcomes).toMatchObject([{ id }, { id, outcome: 'duplicate' }]);
+  const id = expect.stringMatching(/^body_[0-9a-f]{64}_1800000000000_[0-9a-f]{8}$/);
+  expect(receiver.outcomes).toMatchObject([{ id }, { id, outcome: 'processed' }]);
 });
 
 describe('an ID that is joined from the fields that a retry keeps', () => {
