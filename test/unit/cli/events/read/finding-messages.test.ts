@@ -67,6 +67,17 @@ describe('events list --message-status', () => {
     expect((await run('events list --message-status discarded')).notes).toContain('matches this message status');
   });
 
+  it('says that it misses the messages of an event beyond the dedup window, and names the list that has them', async () => {
+    const { run, passDays } = await fourReceipts();
+    await passDays(16);
+
+    const { printed, notes } = await run('events list --message-status parked');
+    const [, command = ''] = /Not checked: .*dedup window.*npx oncehook (dlq list.*) --stack/.exec(notes) ?? [];
+
+    expect(printed).toEqual([]);
+    expect((await run(command)).printed.join()).toContain('ledger#bounced#1');
+  });
+
   it.each([false, true])("is also the console's filter, with history off: %s", async (isOff) => {
     const { call } = await fourReceipts({ isOff });
 

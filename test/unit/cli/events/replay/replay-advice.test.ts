@@ -3,6 +3,7 @@ import { UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-
 import { describe, expect, it } from 'vitest';
 import { adviceFor } from '../../../../../lambda/core/event-warning.ts';
 import { TABLES } from '../../../../support/config.ts';
+import { sectionLinkedIn } from '../../../../support/docs/linked-advice.ts';
 import { aBadRelease } from '../../../../support/history/a-bad-release.ts';
 import { createTestSystem } from '../../../../support/history/test-system.ts';
 
@@ -80,3 +81,13 @@ const update = (h: Awaited<ReturnType<typeof aBadRelease>>, id: string, change: 
   h.stage.client.send(
     new UpdateItemCommand({ ...change, TableName: TABLES.inbox, Key: { id: { S: `ledger#${id}` } } }),
   );
+
+it('the refusal to replay a discarded event links to the steps for a provider that cannot resend', async () => {
+  const h = await createTestSystem();
+  await h.deliver('e1', 'broken');
+  await h.run('dlq discard --id e1 --reason mistake --yes');
+
+  const { code, notes } = await h.run('events replay e1 --reason again --yes');
+
+  expect([code, sectionLinkedIn(notes)]).toEqual([1, expect.stringContaining('npx oncehook events export')]);
+});
