@@ -4,6 +4,7 @@
  */
 import { isThrottled, nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
+import { memberAt } from '../../lambda/core/unknown-value.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { CliError, hasKind } from '../base/cli-error.ts';
 import { type ServiceName, titleOf } from './deployment-target.ts';
@@ -63,6 +64,7 @@ function explain({ service, action, resource, isLocal, howToGrant }: AwsRequest,
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {
     return emulatorNotResponding();
   }
+  if (code === 'ERR_PROXY_TUNNEL') return new UserError(explainTunnel(service, memberAt(error, 'statusCode')));
   if (name === 'AccessDenied' && /MultiFactorAuthentication/.test(oneLine(error))) {
     return new UserError('AWS rejected the MFA code. Wait for the next code and try again.');
   }
@@ -101,6 +103,15 @@ function explain({ service, action, resource, isLocal, howToGrant }: AwsRequest,
       return isThrottled({ name: code || name }) ? new CliError('throttled', problem) : new UserError(problem);
     }
   }
+}
+
+/** Node's own message is omitted, because it quotes the proxy's URL. @param status The proxy's, if it responded. */
+function explainTunnel(service: ServiceName, status: unknown): string {
+  if (status === 407)
+    return 'The proxy needs a valid user name and password (407). Put them in its URL, as in http://USER:PASSWORD@HOST:PORT.';
+  return status === 403
+    ? `The proxy refused the connection to ${titleOf(service)} (403). Ask its administrator to allow AWS's hosts.`
+    : `The proxy did not connect to ${titleOf(service)} (${status ?? 'no response'}). Check --proxy or HTTPS_PROXY.`;
 }
 
 /**

@@ -236,6 +236,35 @@ describe('a proxy', async () => {
     expect(await run(`--proxy https://127.0.0.1:${await listen(proxy)}`)).toMatchObject({ code: 0 });
   });
 
+  it.each([
+    [407, /\noncehook: The proxy needs a valid user name and password \(407\)\..*$/],
+    [403, /\noncehook: The proxy refused the connection to CloudFormation \(403\)\..*$/],
+  ])('that answers %d is named in one line, without its password', async (status, line) => {
+    const proxy = createServer().on('connect', (_request, socket) => socket.end(`HTTP/1.1 ${status} No\r\n\r\n`));
+    const port = await listen(proxy);
+    setEnv({ AWS_ENDPOINT_URL: `https://127.0.0.1:${port}`, HTTPS_PROXY: `http://ann:hunter2@127.0.0.1:${port}` });
+
+    const { code, notes } = await run();
+
+    expect([code, notes]).toEqual([1, expect.stringMatching(line)]);
+    expect(notes).not.toContain('hunter2');
+  });
+
+  it('whose password has a % is refused in one line, whose advice sends that password', async () => {
+    const sent: unknown[] = [];
+    const proxy = createServer((request, response) => {
+      sent.push(request.headers['proxy-authorization']);
+      mockAws(request, response);
+    });
+    const port = await listen(proxy);
+
+    const refused = await run(`--proxy http://ann:50%off@127.0.0.1:${port}`);
+    const corrected = await run(`--proxy http://ann:50%25off@127.0.0.1:${port}`);
+
+    expect(refused).toMatchObject({ code: 1, notes: expect.stringMatching(/^(?!.*off)oncehook: .*proxy.*%25.*$/) });
+    expect([corrected.code, sent[0]]).toEqual([0, `Basic ${btoa('ann:50%off')}`]);
+  });
+
   it('carries plain HTTP requests', async () => {
     const onRequest = vi.fn(mockAws);
 
