@@ -59,6 +59,11 @@ export function fixFor(job: BundleJob, thrown: Thrown, thrower: string | undefin
   if (NEEDS_OWN_FILES.test(problem)) {
     const [, missing] = MISSING_PACKAGE.exec(problem) ?? [];
     const absent = missing === undefined ? undefined : packageOf(missing);
+    // No package's name starts with an underscore.
+    if (absent?.startsWith('_') === true)
+      return [
+        `Node.js ${process.versions.node} no longer has the internal module ${absent}, so upgrade ${library ?? 'the code that imports it'}.`,
+      ];
     const blamesImporter = absent === undefined || isPlatformPackage(absent) || bundling.nodeModules?.includes(absent);
     const name = blamesImporter ? (library ?? absent) : absent;
     const others = problem.includes('ENOENT') ? [OWN_FILES] : [];
