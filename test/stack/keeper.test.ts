@@ -112,6 +112,13 @@ describe.each([
     expect(pagesOf('Parked', 60, deployment)).toEqual([]);
   });
 
+  it.each([
+    ['first reports after 23 minutes', 23, []],
+    ['never reports', Infinity, [30]],
+  ])('if the sweep of a first deployment %s, OutboxOldest waits for its warm-up', (_sweep, firstAt, pages) => {
+    expect(pagesOf('OutboxOldest', 60, (minute) => (minute < firstAt ? {} : { OutboxOldestMs: 0 }))).toEqual(pages);
+  });
+
   it('KeeperSilent fires after 15 minutes without a count, and not for one failed run', () => {
     expect(pagesOf('KeeperSilent', 90, (minute) => (minute === 30 ? POLLED : HEALTHY))).toEqual([]);
     expect(pagesOf('KeeperSilent', 90, (minute) => (minute > 30 ? POLLED : HEALTHY))).toEqual([45]);

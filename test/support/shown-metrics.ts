@@ -62,9 +62,11 @@ function readEntry(entry: readonly unknown[]): readonly Metric[] {
   return [{ namespace, name, dimensions, unit: undefined }];
 }
 
+const AFTER_WARM_UP_MS = 3_600_000;
+
 /** Whether an alarm fires, given all the values of one period. */
 export const isFiring = ({ properties }: TemplateAlarm, values: readonly number[]): boolean =>
-  firesAt(properties, () => values.map((value) => ({ atMs: 0, value })), 0);
+  firesAt(properties, () => values.map((value) => ({ atMs: AFTER_WARM_UP_MS, value })), AFTER_WARM_UP_MS);
 
 /** Extracts the timestamped values of a metric from log lines. */
 export const valuesIn = (

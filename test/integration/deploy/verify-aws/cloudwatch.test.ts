@@ -25,10 +25,11 @@ interface Differences {
   readonly series?: Readonly<Record<string, readonly number[] | string>>;
   readonly firesAfterMinutes?: number;
   readonly withoutAlarm?: string;
+  readonly warmingUp?: string;
 }
 
 /** By default, a healthy stack whose data arrives after 15 minutes. */
-function monitoringOf({ series: changes, firesAfterMinutes = 19, withoutAlarm }: Differences = {}) {
+function monitoringOf({ series: changes, firesAfterMinutes = 19, withoutAlarm, warmingUp }: Differences = {}) {
   const waits = manualWaits();
   const series: Differences['series'] = {
     ...Object.fromEntries(Object.entries(CAUSED).map(([name, least]) => [name, [0, least]])),
@@ -43,6 +44,7 @@ function monitoringOf({ series: changes, firesAfterMinutes = 19, withoutAlarm }:
         ...(/Signature|Age/.test(name) ? math(name) : plain(name)),
         AlarmName: `Verify-${name}`,
         StateValue: name === 'EventsDlq' && waits.minutes() >= firesAfterMinutes ? 'ALARM' : 'OK',
+        ...(name === warmingUp && { StateValue: 'INSUFFICIENT_DATA' }),
       })),
     }),
     GetMetricData: ({ MetricDataQueries: queries = [], StartTime, EndTime }: GetMetricDataInput) => ({
@@ -73,6 +75,13 @@ it.each([
 
 it("waits for the keeper's count of the parked event", async () => {
   expect(await checkKeeperMetric(monitoringOf({ series: { ParkedEvents: [0, 1] } }))).toContain('counted');
+});
+
+it.each([
+  [{}, 'KeeperSilent is quiet.'],
+  [{ warmingUp: 'KeeperSilent' }, 'KeeperSilent is still warming up, so it was not checked.'],
+])("with %j, reports of the keeper's alarm: %s", async (differences, report) => {
+  expect(await checkKeeperMetric(monitoringOf({ series: { ParkedEvents: [1] }, ...differences }))).toContain(report);
 });
 
 it.each([

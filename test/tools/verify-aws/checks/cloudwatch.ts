@@ -59,7 +59,8 @@ export function checkKeeperMetric(monitoring: Monitoring): Promise<string> {
       ['OK', 'INSUFFICIENT_DATA'].includes(state),
       `The alarm KeeperSilent is ${state}, although the keeper reports.`,
     );
-    return 'ParkedEvents counted the parked event, and KeeperSilent is quiet.';
+    const finding = state === 'OK' ? 'quiet' : 'still warming up, so it was not checked';
+    return `ParkedEvents counted the parked event, and KeeperSilent is ${finding}.`;
   });
 }
 
