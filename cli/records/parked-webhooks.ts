@@ -12,7 +12,8 @@ export const withParkedWebhooks = (
     const targets = parked.filter(({ messageId }) => messageId === message.id).map(({ target }) => target);
     const note = `Its delivery to ${targets.join(', ')} failed. A target may still have acted on it.`;
     if (targets.length > 0) return { ...message, status: 'parked', note };
-    return isTruncated && message.status === 'dispatched'
+    const hasUnread = isTruncated || parked.some(({ parkReason }) => parkReason === 'unreadable');
+    return hasUnread && message.status === 'dispatched'
       ? { ...message, note: 'It may be among the parked outbound webhooks, which could not all be read.' }
       : message;
   });

@@ -2,7 +2,6 @@ import { fieldsOf } from '../../../lambda/core/unknown-value.ts';
 import type { EventDetails } from '../../base/views.ts';
 import { NO_STATEMENTS, PUBLISHED } from '../../records/describe-effects.ts';
 import { shownStatus } from '../../records/shown-status.ts';
-import { explainParkReason } from './explanations.ts';
 
 const MEANINGS: Readonly<Record<string, string>> = {
   processed: 'The handler ran and its writes are committed.',
@@ -10,16 +9,18 @@ const MEANINGS: Readonly<Record<string, string>> = {
   claimed: 'An attempt is running, or ended without releasing its lease.',
   failed: 'The last attempt did not finish the event.',
   waiting: 'The handler asked to wait. This does not count as a failed attempt.',
-  parked: 'Automatic retries have ended. Fix the cause, then redrive the event.',
+  parked: 'It is not retried, and waits for your decision.',
   cleared: 'An operator cleared this event so that it can be applied again.',
   queued: 'Queued for the worker function.',
   ignored: 'No handler matched. If the event type is right, add a handler, and then apply it with:',
   expired: 'Skipped, because it may be older than the dedup window. An earlier delivery may have applied it.',
-  discarded: 'An operator discarded this event.',
   unclaimed:
     'Received, but no attempt has started. The provider was not acknowledged, so it should send the event again.',
   archived: 'The inbox record has expired. Only the history remains.',
 };
+
+const UNDO_DISCARD =
+  'If that was a mistake, have the provider resend the event, and redrive it if it is then parked. If it cannot resend, or the event was erased, see "Undo a discard" in the manual.';
 
 /**
  * Describes an event's status using only what Oncehook observed. For a forwarded event, that is the route's response,
@@ -27,10 +28,11 @@ const MEANINGS: Readonly<Record<string, string>> = {
  */
 export function describeStatus(event: EventDetails): string | undefined {
   const status = shownStatus(event);
-  const { parkReason, isForwarded, isPublished, result, timeline } = event;
-  if (parkReason !== null && explainParkReason(parkReason).mayBeApplied)
-    return 'The event may already have been applied. Check your data, then redrive or discard it.';
-  if (parkReason === 'operator') return 'An operator stopped its retries. Redrive or discard it.';
+  const { isForwarded, isPublished, result, timeline } = event;
+  if (status === 'discarded') {
+    const { by = 'an operator', reason } = timeline.findLast(({ kind }) => kind === 'discarded') ?? {};
+    return `Discarded by ${by}${reason === undefined ? '' : `: ${reason}`}. ${UNDO_DISCARD}`;
+  }
   if (event.nextAttemptAt !== undefined) return `${MEANINGS[status]} A retry is scheduled.`;
   if (status === 'superseded' && (isForwarded || isPublished) && event.attempts > 1)
     return 'A newer event stopped its retries. An earlier request may have applied it.';

@@ -1,12 +1,10 @@
-import type { EventRow } from '../../base/views.ts';
+import type { ParkedRow } from '../../base/views.ts';
 import { shownError, shownMessage } from '../../records/shown-text.ts';
-import { explainParkReason } from './explanations.ts';
 
-export interface ErrorGroup<Row extends EventRow = EventRow> {
+export interface ErrorGroup<Row extends ParkedRow = ParkedRow> {
   readonly id: string;
   readonly title: string;
   readonly location: string | undefined;
-  readonly reason: string | undefined;
   readonly events: Row[];
   /** Whether the group's error messages differ in the parts, such as IDs, that the title replaces with `…`. */
   readonly varies: boolean;
@@ -21,16 +19,15 @@ const HTTP_STATUS = /^[1-5]\d\d$/;
 const mask = (message: string): string =>
   message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '…' : word));
 
-/** Groups events by error, source line and park reason, the largest group first. */
-export function groupByError<Row extends EventRow>(events: readonly Row[]): readonly ErrorGroup<Row>[] {
+/** Groups events by error, source line, park reason and remedy, the largest group first. */
+export function groupByError<Row extends ParkedRow>(events: readonly Row[]): readonly ErrorGroup<Row>[] {
   const groups = new Map<string, ErrorGroup<Row>>();
   for (const event of events) {
-    const { lastError: error, parkReason } = event;
-    const reason = parkReason === null ? undefined : explainParkReason(parkReason, error).text;
-    const title = error === null ? (reason ?? 'No error recorded') : shownError(error);
+    const { lastError: error, parkReason, parking } = event;
+    const title = error === null ? (parkReason ?? 'No error recorded') : shownError(error);
     const pattern = error === null ? title : `${error.name}: ${mask(shownMessage(error))}`;
-    const id = JSON.stringify([pattern, error?.location, reason]);
-    const group = groups.get(id) ?? { id, title, location: error?.location, reason, events: [], varies: false };
+    const id = JSON.stringify([pattern, error?.location, parkReason, parking?.section, parking?.redrive]);
+    const group = groups.get(id) ?? { id, title, location: error?.location, events: [], varies: false };
     group.events.push(event);
     groups.set(id, group.title === title ? group : { ...group, title: pattern, varies: true });
   }

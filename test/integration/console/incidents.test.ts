@@ -112,7 +112,7 @@ it('retries the backlog after a fix, and groups the remaining events by error wh
   await expectText(page.locator('article h2')).toMatch(/with 422\..* ForwardFailed.* with 500\./);
   await audit(page, 'poison-parked');
   await click(page, 'evt_6');
-  await expectMain(page).toMatch(/An operator stopped .* customer was deleted .*422 application\/json .*No user for/);
+  await expectMain(page).toMatch(/Parked by .*: customer was deleted .*422 application\/json .*No user for/);
   await audit(page, 'poison-event');
 });
 

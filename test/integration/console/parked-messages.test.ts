@@ -79,15 +79,17 @@ it("finds an event by its message's ID, unless another event has that ID", async
   }
 });
 
-it('shows who parked a parked message again, and why', async () => {
-  const page = await openMailer(browser, await parkedReceipts('e1'), 'event?source=ledger&eventId=e1');
+it('stops the queued redrive of a message, and shows who did it and why', async () => {
+  const m = await parkedReceipts('e1');
+  await m.call('redrive', { queue: 'outbox', keys: ['ledger#e1#1'] });
+  const page = await openMailer(browser, m, 'event?source=ledger&eventId=e1');
 
-  await page.getByRole('button', { name: /^(Stop any queued redrive|Park)/ }).click();
+  await click(page, 'Park message');
   await page.getByLabel('Reason').fill('redriven too early');
   await click(page, 'Park 1 message');
   await click(page, 'Close');
 
-  await expectMain(page).toMatch(/Stop any queued redrive .*Parked by ada: redriven too early/);
+  await expectMain(page).toMatch(/Redrive message .*Parked by ada: redriven too early .*How to resolve operator/);
   await audit(page, 'parked-again');
 });
 

@@ -6,14 +6,14 @@ import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';
 import type { EventActionProps } from './actions.tsx';
 import { Card } from './layout.tsx';
-import { Messages } from './messages.tsx';
+import { Messages, type ParkedProps } from './messages.tsx';
 import { Time } from './values.tsx';
 
 /** Effects are written just after the commit, so the page keeps asking for this long. */
 const RECENT_MS = 60_000;
 
 /** An event's writes, steps and messages. Effects are loaded separately, because they need the payload IAM permission. */
-export function Effects({ session, event, onChoose }: EventActionProps): VNode {
+export function Effects({ session, event, parked, onChoose }: EventActionProps & ParkedProps): VNode {
   const { source, eventId, processedAt, status, timeline } = event;
   const wasApplied = status === 'archived' || timeline.some(({ kind }) => kind === 'processed');
   const isRecent = processedAt !== null && Date.now() - Date.parse(processedAt) < RECENT_MS;
@@ -30,7 +30,13 @@ export function Effects({ session, event, onChoose }: EventActionProps): VNode {
           {current === undefined ? <p class="card-text muted">{note}</p> : <EffectList {...current} />}
         </Card>
       )}
-      <Messages session={session} event={event} payloads={current?.messages ?? []} onChoose={onChoose} />
+      <Messages
+        session={session}
+        event={event}
+        parked={parked}
+        payloads={current?.messages ?? []}
+        onChoose={onChoose}
+      />
       {data
         ?.filter(({ isCurrent }) => !isCurrent)
         .map((earlier) => (

@@ -1,17 +1,18 @@
 import type { VNode } from 'preact';
 import { withoutTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
-import type { EventMessage, EventRow } from '../../../base/views.ts';
+import type { EventMessage, ParkedRow } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
 import { newestFirst, shownMessage, shownTime, shownType } from '../../../records/shown-text.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
 import { OpenCalls } from './error-details.tsx';
 import { Table } from './layout.tsx';
+import { Decision } from './park-advice.tsx';
 import { Status, Tags, TenantLine, Time, Words } from './values.tsx';
 
 interface Props {
   readonly label: string;
-  readonly events: readonly EventRow[];
+  readonly events: readonly ParkedRow[];
   readonly showsErrors: boolean;
 }
 
@@ -24,10 +25,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             <Status value={shownStatus(event)} />
           </td>
           <td class="primary-cell">
-            <a href={eventHref(event)}>
-              <code>{visible(event.eventId)}</code>
-            </a>
-            <TenantLine source={event.source} />
+            <EventName row={event} />
             {event.payload === 'erased' && <p class="muted">Erased</p>}
             {event.duplicateOf !== undefined && <p class="muted">Duplicate of another event</p>}
             {event.eventTime !== undefined && (
@@ -43,6 +41,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             {showsErrors && event.lastError !== null && ['claimed', 'failed', 'parked'].includes(event.status) && (
               <p class="muted">{visible(shownMessage(event.lastError))}</p>
             )}
+            <Decision {...event} />
             {event.status === 'parked' && <OpenCalls calls={event.openCalls} />}
             <MessageLines messages={event.messages ?? []} />
           </td>
@@ -60,6 +59,19 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
     </Table>
   </div>
 );
+
+/** Links to the event. An unreadable dead letter has only its SQS message ID. */
+export const EventName = ({ row }: { readonly row: ParkedRow }): VNode =>
+  row.parkReason === 'unreadable' ? (
+    <code>{visible(row.key)}</code>
+  ) : (
+    <>
+      <a href={eventHref(row)}>
+        <code>{visible(row.eventId)}</code>
+      </a>
+      <TenantLine source={row.source} />
+    </>
+  );
 
 const SHOWN_MESSAGES = 3;
 

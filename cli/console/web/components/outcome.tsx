@@ -1,26 +1,35 @@
 /** The cards that open an event's page: why it is not applied, and how it was corrected. */
 
 import type { VNode } from 'preact';
-import type { EventDetails } from '../../../base/views.ts';
+import type { EventDetails, ParkedRow } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
-import { explainParkReason } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
-import { ErrorDetails, MismatchAdvice, OpenCalls } from './error-details.tsx';
+import { ErrorDetails, OpenCalls } from './error-details.tsx';
 import { MessageLines } from './event-table.tsx';
 import { Card } from './layout.tsx';
-import { ParkAdvice } from './park-advice.tsx';
+import { Decision, ParkAdvice } from './park-advice.tsx';
 import { Status, Time } from './values.tsx';
 
 type Props = { readonly event: EventDetails };
 
-/** The error or wait that keeps the event from being applied. */
+/** Explains the event's dead letter. */
+export const WhyParked = ({ parked }: { readonly parked: ParkedRow }): VNode => (
+  <Card title="Why it is parked">
+    <div class="card-text">
+      <Decision {...parked} />
+      {parked.lastError !== null && <ErrorDetails {...parked.lastError} />}
+      <OpenCalls calls={parked.openCalls} />
+      <ParkAdvice {...parked} place={parked.key} startsOpen />
+    </div>
+  </Card>
+);
+
+/** The error or wait that keeps the event from being applied, as the tables have it. */
 export function Obstacle({ event }: Props): VNode | null {
-  const { status, lastError, parkReason, nextAttemptAt } = event;
-  if (!['claimed', 'failed', 'parked'].includes(status)) return null;
-  if (lastError === null && parkReason === null) return null;
-  const title =
-    status === 'parked' ? 'Why it is parked' : shownStatus(event) === 'waiting' ? 'Why it is waiting' : 'Last error';
+  const { status, lastError, nextAttemptAt } = event;
+  if (!['claimed', 'failed', 'parked'].includes(status) || lastError === null) return null;
+  const title = shownStatus(event) === 'waiting' ? 'Why it is waiting' : 'Last error';
   const next = nextAttemptAt !== undefined && (
     <span class="muted">
       Next attempt <Time at={nextAttemptAt} />
@@ -29,11 +38,8 @@ export function Obstacle({ event }: Props): VNode | null {
   return (
     <Card title={title} actions={next}>
       <div class="card-text">
-        {parkReason !== null && <p>{explainParkReason(parkReason, lastError).text}</p>}
-        {lastError !== null && <ErrorDetails {...lastError} />}
+        <ErrorDetails {...lastError} />
         <OpenCalls calls={event.openCalls} />
-        <MismatchAdvice status={status} error={lastError} />
-        <ParkAdvice {...event} />
       </div>
     </Card>
   );

@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact';
-import type { EventRow } from '../../../base/views.ts';
+import type { ParkedRow } from '../../../base/views.ts';
 import { plural, visible } from '../format.ts';
 import type { ErrorGroup } from '../group-by-error.ts';
 import { useKept } from '../use-kept.ts';
@@ -7,7 +7,7 @@ import { ParkAdvice } from './park-advice.tsx';
 
 const COLLAPSED_ROWS = 5;
 
-interface Props<Row extends EventRow> extends ErrorGroup<Row> {
+interface Props<Row extends ParkedRow> extends ErrorGroup<Row> {
   readonly noun: string;
   readonly table: (rows: readonly Row[]) => VNode;
   /** The buttons. */
@@ -15,11 +15,10 @@ interface Props<Row extends EventRow> extends ErrorGroup<Row> {
 }
 
 /** Parked events or messages that share an error. */
-export function ParkedGroup<Row extends EventRow>({
+export function ParkedGroup<Row extends ParkedRow>({
   id,
   title,
   location,
-  reason,
   events,
   noun,
   table,
@@ -34,7 +33,6 @@ export function ParkedGroup<Row extends EventRow>({
           <h2>{visible(title)}</h2>
           <p class="muted">
             {plural(events.length, noun)}
-            {reason !== undefined && reason !== title && ` · ${reason}`}
             {location !== undefined && (
               <>
                 {' '}

@@ -52,8 +52,7 @@ export function MessageButtons({
 }): VNode | null {
   if (!session.hasConsumer) return null;
   function button(kind: 'retry' | 'park', label: string, isChosen: (message: EventMessage) => boolean): VNode | null {
-    const chosen = messages.filter(isChosen);
-    const ids = chosen.map(({ id }) => id);
+    const ids = messages.filter(isChosen).map(({ id }) => id);
     return ids.length === 0 ? null : (
       <button
         type="button"
@@ -62,9 +61,7 @@ export function MessageButtons({
         title={hintFor(session)}
         onClick={() => onChoose(messageAction(kind, ids))}
       >
-        {chosen.every(({ mayBeQueued }) => mayBeQueued === true)
-          ? 'Stop any queued redrive'
-          : `${label} ${ids.length === 1 ? 'message' : 'messages'}`}
+        {label} {ids.length === 1 ? 'message' : 'messages'}
       </button>
     );
   }
