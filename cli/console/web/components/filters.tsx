@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { navigate, type ViewProps } from '../route.ts';
 
 /** The URL holds UTC; `datetime-local` inputs hold the browser's time. */
@@ -55,14 +55,8 @@ export function Filters({ session, query }: ViewProps): VNode {
           ))}
         </select>
       </label>
-      <label>
-        From
-        <input name="from" type="datetime-local" max="9999-12-31T23:59" onChange={apply} />
-      </label>
-      <label>
-        To
-        <input name="to" type="datetime-local" max="9999-12-31T23:59" onChange={apply} />
-      </label>
+      <TimeFilter name="from" label="From" isSet={query['from'] !== undefined} onChange={apply} />
+      <TimeFilter name="to" label="To" isSet={query['to'] !== undefined} onChange={apply} />
       <label>
         Type
         <input name="type" placeholder="All types" spellcheck={false} onChange={apply} />
@@ -83,5 +77,41 @@ export function Filters({ session, query }: ViewProps): VNode {
         </label>
       )}
     </div>
+  );
+}
+
+interface TimeProps {
+  readonly name: string;
+  readonly label: string;
+  /** Whether the URL has this filter. */
+  readonly isSet: boolean;
+  readonly onChange: (event: { readonly currentTarget: Field }) => void;
+}
+
+/** A browser shows a date without its time, but gives it no value, and fires no change event. */
+function TimeFilter({ name, label, isSet, onChange }: TimeProps): VNode {
+  const [isIncomplete, setIncomplete] = useState(false);
+  const check = ({ currentTarget }: { readonly currentTarget: Field }): void =>
+    setIncomplete(currentTarget.validity.badInput);
+  return (
+    <>
+      <label>
+        {label}
+        <input
+          name={name}
+          type="datetime-local"
+          max="9999-12-31T23:59"
+          onChange={onChange}
+          onInput={check}
+          onKeyUp={check}
+          onBlur={check}
+        />
+      </label>
+      {isIncomplete && !isSet && (
+        <p class="notice warning" role="status">
+          {label} is not applied until it has a whole date and a time of day.
+        </p>
+      )}
+    </>
   );
 }

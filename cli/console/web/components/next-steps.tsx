@@ -23,8 +23,9 @@ export function NextSteps({ session, event }: Omit<EventActionProps, 'onChoose'>
               the source's repairs, and deploy it. Replace NAME with its key in repairs, such as tenfold-credit.
             </Copyable>
             <Copyable text={data.replay} label="replay command">
-              A replay runs the handler again, and repeats every write. Use it only if the handler did nothing, or
-              writes the whole state.
+              A replay runs the handler again, and repeats every write and every step, even if it calls alsoOnce. It
+              sends only the messages that the event has never sent. Use it only if the handler did nothing, or writes
+              the whole state.
             </Copyable>
           </ul>
         </Card>

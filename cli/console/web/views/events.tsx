@@ -8,7 +8,7 @@ import { PageHeading } from '../components/layout.tsx';
 import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
 import { Time } from '../components/values.tsx';
 import { AllWaitingButtons } from '../components/waiting-actions.tsx';
-import { plural, visible } from '../format.ts';
+import { formatTime, plural, visible } from '../format.ts';
 import { type Query, withQuery } from '../request.ts';
 import { href, navigate, type ViewProps } from '../route.ts';
 import { useKept } from '../use-kept.ts';
@@ -55,7 +55,9 @@ const previous = new Map<string, string | undefined>();
 export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
   const { q, ...others } = filters;
-  const otherFilters = Object.entries(others).map((filter) => filter.join(': '));
+  const otherFilters = Object.entries(others).map(
+    ([name, value = '']) => `${name}: ${name === 'from' || name === 'to' ? formatTime(value) : value}`,
+  );
   const isFiltered = Object.keys(filters).length > 0;
   // Without history, each refresh is a billed scan of the inbox.
   const [isLive, setLive] = useKept('live', session.isLocal || session.hasHistory);
