@@ -1,4 +1,4 @@
-/** Serves the fake APIs for `npm start`. Orders 1001 and 1002 are paid, 1003 is cancelled, and 1004 is a test. */
+/** Serves the fake APIs for `npm start`. Orders 1001 and 1002 are paid, 1003 is cancelled, 1004 is a test, and 1005 is held. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -15,6 +15,7 @@ shop.place('1001', { mug: 2 });
 shop.place('1002', { mug: 1, cap: 1 });
 shop.place('1003', { mug: 1 }, { cancelledAt: shop.time() });
 shop.place('1004', { mug: 1 }, { test: true });
+shop.place('1005', { mug: 1 }, { tags: ['hold'] });
 
 createServer(async (request, response) => {
   const { method = 'GET', url = '' } = request;

@@ -1,32 +1,6 @@
-/** A model of Shopify's orders that shares no code with the template or its fake shop. Its reads lag, and it throttles. */
+/** A model of Shopify's Admin API. Its reads lag, and it throttles. */
 import type { Random } from '../../../support/payments/random.ts';
-
-export interface Item {
-  sku: string;
-  location: string;
-  isPhysical: boolean;
-  /** The units that are neither refunded nor removed, and those of them that are not fulfilled. */
-  units: number;
-  open: number;
-}
-
-export interface State {
-  at: number;
-  payment: string;
-  isCancelled: boolean;
-  /** The locations whose part of the order is on hold. */
-  heldAt: string[];
-  items: Item[];
-  fulfillments: { tracking: string; location: string; items: { sku: string; units: number }[] }[];
-}
-
-export interface Order {
-  readonly id: string;
-  readonly story: string;
-  readonly createdAt: number;
-  /** Every state that it has had, oldest first. */
-  readonly states: State[];
-}
+import { fail, fulfill, latest, type Order, openLinesOf, SILENT_EDITS, type State } from './model-order.ts';
 
 export const MAX_READ_LAG_MS = 40_000;
 const MAX_LIST_LAG_MS = 600_000;
@@ -34,56 +8,50 @@ const BUCKET = { maximumAvailable: 2000, restoreRate: 100 };
 
 const inSeconds = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 const stateAt = ({ states }: Order, time: number) => states.findLast(({ at }) => at <= time);
+const complete = (nodes: readonly object[]) => ({ nodes, pageInfo: { hasNextPage: false } });
 
-export const latest = (order: Order): State => stateAt(order, Infinity) ?? fail(`order ${order.id} has no state`);
-
-function fail(message: string): never {
-  throw new Error(message);
+function statusOf(state: State, part: number): string {
+  if (state.isCancelled || openLinesOf(state, part).length === 0) return 'CLOSED';
+  const hasBegun = state.fulfillments.some((each) => each.part === part && !each.isCancelled);
+  return state.parts[part]?.waits ?? (hasBegun ? 'IN_PROGRESS' : 'OPEN');
 }
 
-function fulfillmentStatus({ items, fulfillments, heldAt }: State): string {
-  if (items.every(({ open }) => open === 0)) return 'FULFILLED';
-  if (items.every(({ open, location }) => open === 0 || heldAt.includes(location))) return 'ON_HOLD';
-  return fulfillments.length > 0 ? 'PARTIALLY_FULFILLED' : 'UNFULFILLED';
+function productOf({ items }: State, item: number) {
+  const { sku, isPhysical } = items[item] ?? fail(`no line ${item}`);
+  return { sku, name: `The ${sku}`, requiresShipping: isPhysical };
 }
 
-function statusAt(state: State, location: string): string {
-  if (state.isCancelled || !state.items.some((item) => item.location === location && item.open > 0)) return 'CLOSED';
-  return state.heldAt.includes(location) ? 'ON_HOLD' : 'OPEN';
-}
+const renderLines = (state: State, lines: readonly { item: number; units: number }[]) =>
+  complete(lines.map(({ item, units }) => ({ id: `${item}`, quantity: units, lineItem: productOf(state, item) })));
 
 function render({ id, story, createdAt }: Order, state: State) {
-  const { items, heldAt } = state;
+  const { items, parts } = state;
   return {
     id: `gid://shopify/Order/${id}`,
+    name: `#${id}`,
     test: story === 'test',
     createdAt: inSeconds(createdAt),
-    updatedAt: inSeconds(state.at),
-    cancelledAt: state.isCancelled ? inSeconds(state.at) : null,
+    updatedAt: inSeconds(state.updatedAt),
+    cancelledAt: state.isCancelled ? inSeconds(state.updatedAt) : null,
     displayFinancialStatus: state.payment,
-    displayFulfillmentStatus: fulfillmentStatus(state),
     currentSubtotalLineItemsQuantity: items.reduce((sum, { units }) => sum + units, 0),
+    currentTotalPriceSet: { shopMoney: { amount: '900.0' } },
+    tags: state.tags,
     email: `${id}@example.com`,
-    shippingAddress: story === 'pickup' ? null : { name: id },
-    lineItems: {
-      nodes: items.map(({ sku, location, isPhysical, units, open }) => ({
-        sku,
-        name: `The ${sku}`,
-        requiresShipping: isPhysical,
-        currentQuantity: units,
-        unfulfilledQuantity: heldAt.includes(location) ? 0 : open,
-      })),
-      pageInfo: { hasNextPage: false },
-    },
-    fulfillmentOrders: {
-      nodes: [...new Set(items.map(({ location }) => location))].map((location) => ({
-        id: `${id}:${location}`,
-        status: statusAt(state, location),
-      })),
-    },
-    fulfillments: state.fulfillments.map(({ tracking }, n) => ({
+    shippingAddress: story === 'only pickup' ? null : { name: id, company: null, city: state.city },
+    lineItems: complete(
+      items.map(({ ordered, units }, n) => ({ ...productOf(state, n), quantity: ordered, currentQuantity: units })),
+    ),
+    fulfillmentOrders: complete(
+      parts.flatMap(({ method, isService }, n) =>
+        state.isRouted && !isService
+          ? { id: `${id}:${n}`, status: statusOf(state, n), deliveryMethod: { methodType: method } }
+          : [],
+      ),
+    ),
+    fulfillments: state.fulfillments.map(({ tracking, isCancelled }, n) => ({
       id: `${id}:${n}`,
-      status: 'SUCCESS',
+      status: isCancelled ? 'CANCELLED' : 'SUCCESS',
       trackingInfo: [{ number: tracking }],
     })),
   };
@@ -101,17 +69,18 @@ interface Variables {
   };
 }
 
-/** @param onChange Called for each change of an order, which has a webhook. */
+/** @param onChange Called for each change of an order that has a webhook. */
 export function createShopify(now: () => number, random: Random, onChange: (order: Order) => void) {
   const orders = new Map<string, Order>();
   const faults = { laggingReads: 0, throttles: 0, refusedFulfillments: 0 };
   let bucket = { points: BUCKET.maximumAvailable, at: 0 };
 
-  function change(order: Order, edit: (state: State) => unknown): void {
-    const state = { ...structuredClone(latest(order)), at: now() };
-    edit(state);
+  function change(order: Order, cause: State['cause'], edit: (state: State) => unknown): void {
+    const isSilent = SILENT_EDITS.includes(cause);
+    const state = { ...structuredClone(latest(order)), cause, at: now(), ...(!isSilent && { updatedAt: now() }) };
+    if (edit(state) === false) return;
     order.states.push(state);
-    onChange(order);
+    if (!isSilent) onChange(order);
   }
 
   function read(order: Order, maxLag = MAX_READ_LAG_MS): State | undefined {
@@ -121,43 +90,34 @@ export function createShopify(now: () => number, random: Random, onChange: (orde
   }
 
   /** Splits the ID of a part of an order. */
-  function locate(id = ''): [Order, string] {
+  function locate(id = ''): [Order, number] {
     const [orderId = '', part = ''] = id.split(':');
-    return [orders.get(orderId) ?? fail(`nothing has the ID ${id}`), part];
+    return [orders.get(orderId) ?? fail(`nothing has the ID ${id}`), Number(part)];
   }
 
-  function fulfill(input: NonNullable<Variables['fulfillment']>) {
+  function mark(input: NonNullable<Variables['fulfillment']>) {
     const [first = fail('nothing to fulfill'), ...others] = input.lineItemsByFulfillmentOrder;
-    const [order, location] = locate(first.fulfillmentOrderId);
-    const { items } = latest(order);
-    const here = items.flatMap((item, n) => (item.location === location ? { id: `${n}`, quantity: item.open } : []));
+    const [order, part] = locate(first.fulfillmentOrderId);
+    const open = openLinesOf(latest(order), part);
+    const named = first.fulfillmentOrderLineItems.map(({ id, quantity }) => ({ item: Number(id), units: quantity }));
     // As in Shopify, an empty list means every line.
-    const lines = first.fulfillmentOrderLineItems.length > 0 ? first.fulfillmentOrderLineItems : here;
-    const fits = lines.every(({ id, quantity }) => here.some((line) => line.id === id && line.quantity >= quantity));
-    if (others.length > 0 || statusAt(latest(order), location) !== 'OPEN' || !fits) {
+    const lines = named.length > 0 ? named : open;
+    const fits = lines.every(({ item, units }) => open.some((line) => line.item === item && line.units >= units));
+    if (others.length > 0 || !['OPEN', 'IN_PROGRESS'].includes(statusOf(latest(order), part)) || !fits) {
       faults.refusedFulfillments++;
       return { fulfillment: null, userErrors: [{ message: 'These lines cannot be fulfilled.' }] };
     }
-    change(order, (state) => {
-      const done = lines.map(({ id, quantity }) => {
-        const item = state.items[Number(id)] ?? fail(`no line ${id}`);
-        item.open -= quantity;
-        return { sku: item.sku, units: quantity };
-      });
-      state.fulfillments.push({ tracking: input.trackingInfo.number, location, items: done });
-    });
+    change(order, 'marking', (state) => fulfill(state, part, lines, input.trackingInfo.number));
     return { fulfillment: { id: `${order.id}:${latest(order).fulfillments.length - 1}` }, userErrors: [] };
   }
 
-  const lineOf = (sku: string, quantity: number, n: number) => ({ id: `${n}`, quantity, lineItem: { sku, name: '' } });
-
   function resolve(query: string, { id, filter, fulfillment }: Variables): object {
-    if (fulfillment !== undefined) return { result: fulfill(fulfillment) };
+    if (fulfillment !== undefined) return { result: mark(fulfillment) };
     if (filter !== undefined) {
       const [from = 0, to = 0] = ['>=', '<='].map((is) => Date.parse(filter.split(`${is}'`)[1]?.split("'")[0] ?? ''));
       const nodes = [...orders.values()].flatMap((order) => {
         const state = read(order, MAX_LIST_LAG_MS);
-        return state !== undefined && state.at >= from && state.at <= to ? render(order, state) : [];
+        return state !== undefined && state.updatedAt >= from && state.updatedAt <= to ? render(order, state) : [];
       });
       return { orders: { nodes, pageInfo: { hasNextPage: false } } };
     }
@@ -166,15 +126,12 @@ export function createShopify(now: () => number, random: Random, onChange: (orde
       const state = read(order);
       return { order: state === undefined ? null : render(order, state) };
     }
-    const [order, part] = locate(id);
+    const [order, n] = locate(id);
     if (query.includes('fulfillmentOrder(id')) {
-      const nodes = (read(order) ?? latest(order)).items.flatMap(({ sku, location, open }, n) =>
-        location === part ? lineOf(sku, open, n) : [],
-      );
-      return { fulfillmentOrder: { lineItems: { nodes } } };
+      const state = read(order) ?? latest(order);
+      return { part: { order: render(order, state), lineItems: renderLines(state, openLinesOf(state, n)) } };
     }
-    const nodes = latest(order).fulfillments[Number(part)]?.items.map(({ sku, units }, n) => lineOf(sku, units, n));
-    return { fulfillment: { lineItems: { nodes } } };
+    return { fulfillment: { lineItems: renderLines(latest(order), latest(order).fulfillments[n]?.lines ?? []) } };
   }
 
   /** The bucket must hold the requested cost. Other code of the same app sometimes empties it. */

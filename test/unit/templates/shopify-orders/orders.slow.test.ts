@@ -4,20 +4,20 @@ import { expect, it } from 'vitest';
 import { copyTemplate } from '../../../support/payments/template.ts';
 import { playOrders, type Template } from './play-orders.ts';
 
-const ORDERS = 52;
+const ORDERS = 58;
 
 const importTemplate = (): Promise<Template> => import(join(copyTemplate('shopify-orders'), 'lambda/webhooks.ts'));
 
-it('keeps stock, shipments, emails and fulfillments exact, and parks nothing', { timeout: 1_800_000 }, async () => {
+it('keeps parcels, emails and fulfillments exact, and parks nothing', { timeout: 1_800_000 }, async () => {
   const template = await importTemplate();
   const [first, count] = [Number(process.env['SEED'] ?? 1), Number(process.env['SEEDS'] ?? 2)];
   const totals: Record<string, number> = {};
 
   for (let seed = first; seed < first + count; seed++) {
-    const { problems, faults, parcels } = await playOrders(template, String(seed), ORDERS);
+    const { problems, counts } = await playOrders(template, String(seed), ORDERS);
 
     expect(problems, `SEED=${seed}`).toEqual([]);
-    for (const [name, times] of Object.entries({ parcels, ...faults })) totals[name] = (totals[name] ?? 0) + times;
+    for (const [name, times] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + times;
   }
 
   console.info(`${count * ORDERS} orders:`, totals);

@@ -1,7 +1,9 @@
 /** Removes each rule of the `shopify-orders` template, and expects a test that comes with the template to fail. */
 import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { blocksOf } from '../../../support/docs/pages.ts';
 import { codeOfTemplate } from '../../../support/payments/template.ts';
 import { writeProject } from '../../../support/postgres/guide.ts';
 
@@ -14,9 +16,10 @@ async function runTests(file: string, name: string, ...edits: readonly Edit[]): 
     files[path] = code.replace('oncehook-local/testing', '../source/packages/local/testing.ts');
   }
   for (const [module, from, to] of edits) {
-    const code = files[`lambda/${module}.ts`] ?? '';
+    const path = join('lambda', `${module}.ts`);
+    const code = files[path] ?? '';
     expect(code).toMatch(from);
-    files[`lambda/${module}.ts`] = code.replace(from, to);
+    files[path] = code.replace(from, to);
   }
   const args = ['--test-reporter=tap', `--test-name-pattern=${name}`, `test/${file}.test.ts`];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: writeProject(files) }).catch(
@@ -25,15 +28,58 @@ async function runTests(file: string, name: string, ...edits: readonly Edit[]): 
   return stdout;
 }
 
-it.each(['orders', 'catch-up'])('passes test/%s.test.ts with every rule', { timeout: 300_000 }, async (file) => {
-  expect(await runTests(file, '.')).toMatch(/# pass [1-9]\d*\n# fail 0/);
-});
+it.each(['orders', 'parcel', 'catch-up'])(
+  'passes test/%s.test.ts with every rule',
+  { timeout: 300_000 },
+  async (file) => {
+    expect(await runTests(file, '.')).toMatch(/# pass [1-9]\d*\n# fail 0/);
+  },
+);
 
-const ORDER_RULES: readonly (readonly [rule: string, test: string, ...Edit])[] = [
-  ['the settled version', 'a read from before the payment', 'shipping', 'versionOf(order) !== stored.version', 'false'],
+type Rules = readonly (readonly [rule: string, test: string, ...Edit])[];
+
+const SKIP_MISSING = 'await requireOrder(orderId).catch(() => null); if (order === null) return';
+
+const ORDER_RULES: Rules = [
+  ['one message for each version', 'three webhooks', 'orders', 'version !== stored.version && ', ''],
+  ['the end of an outdated message', 'an edited order', 'shipping', 'version !== stored.version', 'false'],
+  ['the wait', 'an order that is cancelled ten', 'shipping', 'waitMs > 0', 'false'],
+  ['the start of the wait', 'the wait catches', 'orders', 'order.createdAt', 'order.updatedAt'],
+  ['the exception for pickup', 'an item for pickup', 'order-state', "'PICK_UP', ", ''],
+  ['the exception for local delivery', 'an item for local', 'order-state', "'LOCAL', ", ''],
+  ['the exception for retail', 'an item for the till', 'order-state', ", 'RETAIL'", ''],
+  ['the exception for downloads', 'an item for download', 'order-state', 'lineItem.requiresShipping && ', ''],
+  [
+    "the fulfillment orders' lines",
+    'an item for a fulfillment service',
+    'shipping',
+    /const lines = .*/,
+    "const lines = (await import('./order-state.ts')).soldIn(order);",
+  ],
+  ['the exception for closed parts', 'an order that staff', 'order-state', "'CLOSED', ", ''],
+  ['the wait for a hold', 'an order waits for its routing', 'shipping', "status !== 'OPEN'", 'false'],
+  ['the wait for routing', 'an order waits for its routing', 'shipping', 'hours(1)', '0'],
+  ['the end of that wait', 'an order of which Shopify assigns', 'shipping', 'hours(1)', 'Infinity'],
+  ["the version of a part's lines", 'an item that is added between', 'shopify-api', /requireVersion\(part.*/, ''],
+  ["the shop's own rule", 'the tag', 'shipping', 'reasonToHold(order)', 'undefined'],
+  ['one email for each reason', 'the tag', 'mail', 'told.includes(digest)', 'false'],
+  ['the refusal as a reason', 'a refused address', 'carrier', ', [400, 422]', ''],
+  ['the address in that reason', 'a second refused address', 'mail', ', ...address', ''],
+  ['the search for a shipment', 'a booking whose response', 'shipping', 'await findShipment(orderId)', 'undefined'],
+  ['the order of the fields in a digest', 'a booking whose response', 'order-state', ', filled.sort()', ''],
+  [
+    'the difference between no body and a refusal',
+    'a booking whose response',
+    'carrier',
+    'created === undefined',
+    '!created',
+  ],
+  ['the limit of lines', 'an order of 90 lines', 'shipping', 'lineItems.pageInfo.hasNextPage', 'false'],
+  ['the limit of parts', 'an order with 20', 'shipping', 'fulfillmentOrders.pageInfo.hasNextPage', 'false'],
+  ['the stored version', 'a read from before the payment', 'shipping', 'requireVersion(order, version);', ''],
   [
     'the fetch in each attempt to ship',
-    'a lost cancellation',
+    'a read from before the payment',
     'shipping',
     /(const stored = .*)([\s\S]*)await requireOrder\(orderId\)/,
     '$1 const first = await work.step("order", () => requireOrder(orderId));$2first',
@@ -46,22 +92,19 @@ const ORDER_RULES: readonly (readonly [rule: string, test: string, ...Edit])[] =
     'false',
   ],
   [
-    'the stock of a missing order',
-    'an order that Shopify no longer returns',
-    'orders',
-    'await fetchOrder(orderId)',
-    "($&) ?? { test: false, createdAt: new Date().toISOString(), cancelledAt: 'now', lineItems: { nodes: [] } }",
+    'waiting for a missing order in shipping',
+    'version.stored',
+    'shipping',
+    'await requireOrder(orderId)',
+    SKIP_MISSING,
   ],
-  ...['shipping', 'fulfillment'].map((module) => {
-    const skip = 'await requireOrder(orderId).catch(() => null); if (order === null) return';
-    return [
-      `waiting for a missing order in ${module}`,
-      'shipment',
-      module,
-      'await requireOrder(orderId)',
-      skip,
-    ] as const;
-  }),
+  [
+    'waiting for a missing order in parcel',
+    'parcel.needs-review',
+    'parcel',
+    'await requireOrder(orderId)',
+    SKIP_MISSING,
+  ],
   [
     'waiting for a missing order in mail',
     'tracking.stored',
@@ -69,66 +112,127 @@ const ORDER_RULES: readonly (readonly [rule: string, test: string, ...Edit])[] =
     'fetchAddress, ',
     '() => fetchAddress().catch(() => null), ',
   ],
-  ['the cancellation', 'a cancelled order', 'rules', 'cancelledAt || ', ''],
-  ['the full refund', 'a full refund', 'rules', "status === 'REFUNDED'", 'false'],
-  ['the exception for PARTIALLY_PAID', 'an added item', 'rules', "=== 'VOIDED'", "=== 'PARTIALLY_PAID'"],
-  ['the check for errors', 'a refused address', 'shopify-client', 'result.errors?.length', 'false'],
-  ['the check for userErrors', 'a refused address', 'shopify-api', /throw .*refused the fulfillment.*/, "return '';"],
-  ['the renewal of a refused token', 'a refused address', 'shopify-client', 'token = undefined;', ''],
-  ['the cutover', 'an order from before the cutover', 'rules', / && Date.parse\(createdAt\).*;/, ';'],
-  ['the exception for test orders', 'a test order', 'rules', /test === \(.*?\) &&/, ''],
-  [
-    'the exception for fulfilled orders',
-    'an order that staff',
-    'shipping',
-    'lines = unsentIn(order)',
-    'lines = soldIn(order)',
-  ],
-  ['the wait for a hold', 'a held part', 'shipping', 'isHeld(order) || ', ''],
-  ['the wait for a held addition', 'a held addition', 'shipping', 'stored.shipmentId && isHeld(order)', 'false'],
-  ['the IDs of the fulfillments', 'a held addition', 'fulfillment', '{ fulfillmentIds }', "{}, 'leftOver'"],
-  ['the comparison with those IDs', 'a cancelled fulfillment', 'shipping', '.includes(id)', '.length > 0'],
-  ["the IDs of staff's fulfillments", 'staff who cancel', 'fulfillment', '= fulfillmentIdsOf(order)', '= []'],
-  ['the IDs of a replacement', 'a replaced fulfillment', 'shipping', 'isFulfilled && ', 'false && '],
-  ['the hold that looks fulfilled', 'a cancelled fulfillment', 'shipping', 'isPaid && !isHeld(order)', 'isPaid'],
-  ['the report of a second parcel', 'a unit that staff', 'fulfillment', 'twice.length > 0', 'false'],
-  ['the end of an outdated message', 'an edited order', 'shipping', 'revision < (stored.revision ?? 0)', 'false'],
-  [
-    'the limit of a fulfillment',
-    'an added item',
-    'fulfillment',
-    'Math.min(part.quantity, left.get(sku) ?? 0)',
-    'part.quantity',
-  ],
-  ['the single park of a large order', 'an order of 90 lines', 'orders', ' && !stored.isTooLarge', ''],
+  ['the cancellation', 'a cancelled order', 'order-state', 'cancelledAt || ', ''],
+  ['the check for errors', 'a hidden address', 'shopify-client', 'result.errors?.length', 'false'],
+  ['the check for userErrors', 'a hidden address', 'shopify-api', /throw .*refused the fulfillment.*/, 'return;'],
+  ['the renewal of a refused token', 'a hidden address', 'shopify-client', 'token = undefined;', ''],
+  ['the cutover', 'an order from before the cutover', 'order-state', / && Date.parse\(createdAt\).*;/, ';'],
+  ['the exception for test orders', 'a test order', 'order-state', /test === \(.*?\) &&/, ''],
   ['oneRequest', 'a revoked mail key', 'mail', ', { oneRequest: true }', ''],
-  [
-    'the omission of the address',
-    'a redaction',
-    'shipping',
-    'shipmentId: shipment.id,',
-    '$& destination: order.shippingAddress,',
-  ],
-  ['the removal of the tracking number', 'a redaction', 'privacy', "{}, 'tracking'", "{}, 'leftOver'"],
-  ['the rest of a redacted item', 'a redaction', 'privacy', "{}, 'tracking'", "{ reserved: [] }, 'tracking'"],
+  ['the omission of the address', 'a redaction', 'shipping', 'id: shipment.id,', '...shipment,'],
+  ['the removal of the tracking number', 'a redaction', 'privacy', "'tracking', ", ''],
+  ["the removal of the address's digest", 'a redaction', 'privacy', "'facts', ", ''],
+  ['the rest of a redacted item', 'a redaction', 'privacy', "'told'", "'told', 'parcel'"],
 ];
 
-const CHECK_RULES: typeof ORDER_RULES = [
-  ['the time in a version', 'a check finds an exchanged', 'rules', 'order.updatedAt + ', ''],
-  ['the payment in a version', 'a check finds a change of the payment', 'rules', / \$\{stateOf\(order\)\}/, ''],
-  ['the quantity in a version', 'a check finds a change of the quantity', 'rules', / \$\{order.current\w+\}/, ''],
-  // The receiver's clock does not move `Date.now()`, so this edit adds the days until the redrive.
-  ["the event's time", 'a check that is redriven', 'catch-up', 'Date.parse(body.time)', 'Date.now() + hours(72)'],
+const PARCEL_RULES: Rules = [
+  [
+    'the commit before the wait for a tracking number',
+    'a late tracking number',
+    'shipping',
+    'if (!shipment) return;',
+    "$& if (!(await (await import('./carrier.ts')).fetchShipment(shipment.id)).tracking) throw new RetryLater(60, 'Wait.');",
+  ],
+  ['the wait for a tracking number', 'a late tracking number', 'parcel', '!shipment.tracking', 'false'],
+  ['the report of a cancelled shipment', 'a shipment that is cancelled', 'parcel', 'shipment.isCancelled', 'false'],
+  [
+    "the shipment's address",
+    'after a lost response, an address',
+    'shipping',
+    ', shippingAddress: shipment.address',
+    '',
+  ],
+  [
+    "the shipment's lines",
+    'after a lost response, an item',
+    'shipping',
+    'shipment.lines',
+    "(await import('./order-state.ts')).soldIn(order)",
+  ],
+  ['the cancellation since the booking', 'after a lost response, a cancel', 'shipping', 'cancelledAt: null, ', ''],
+  ['the refund since the booking', 'after a lost response, a full', 'parcel', '!isUnwanted && ', ''],
+  ['the single marking', 'staff who cancel', 'parcel', 'if (!tracking)', 'if (true)'],
+  ['the comparison with the parcel', 'an order that staff fulfill', 'fulfillment', 'return false;', '{}'],
+  ['the second read before a report', 'a read from before the routing', 'parcel', '60_000', '0'],
+  ['the units under our number', 'a marking whose response', 'fulfillment', '...marked, ', ''],
+  ['the report of a cancellation', 'the owner hears "cancelled', 'parcel', /\['isCancelled'.*/, ''],
+  ['the report of a cancelled fulfillment', 'staff who cancel', 'parcel', /\['cancelledFulfillments'.*/, ''],
+  ['the report of an address', 'the owner hears "address', 'parcel', /\['addressDigest'.*/, ''],
+  ['the report of an addition', 'an item that is added weeks later', 'parcel', /\['unitsOrdered'.*/, ''],
+  ['the report of a refund', 'the owner hears "refunded', 'parcel', /\['unitsRefunded'.*/, ''],
+  ['one email for each change', 'the owner hears "address', 'parcel', '{ tracking, facts }', '{ tracking }'],
+  [
+    'the silence about other changes',
+    'the marking, a tag',
+    'order-state',
+    'order.cancelledAt !== null',
+    'order.updatedAt',
+  ],
+  ['the exception for returns', 'the marking, a tag', 'parcel', 'hours(72)', 'Infinity'],
+  ['the three days before a return', 'the owner hears "refunded', 'parcel', 'hours(72)', 'hours(24)'],
+  [
+    'the stop before the version',
+    'a cancellation stops',
+    'parcel',
+    'const isUnwanted',
+    'requireVersion(order, version); $&',
+  ],
+  [
+    'the silence after a stop',
+    'the removal of every item',
+    'parcel',
+    'cancelShipment(parcel.id))) return;',
+    'cancelShipment(parcel.id))) {}',
+  ],
+  ['the stop of an empty order', 'the removal of every item', 'parcel', ' || soldIn(order).length === 0', ''],
+  ['the full refund', 'a full refund', 'order-state', "status === 'REFUNDED'", 'false'],
+];
+
+const CHECK_RULES: Rules = [
+  ['the time in a version', 'a check finds a corrected', 'order-state', /\$\{order.updatedAt\}/, ''],
+  ['the payment in a version', 'a check finds a change of the payment', 'order-state', / \$\{stateOf\(order\)\}/, ''],
+  ['the quantity in a version', 'a check finds a change of the quantity', 'order-state', / \$\{order.current\w+\}/, ''],
+  ["the event's time", 'a check that is redriven', 'catch-up', 'Date.parse(body.time)', 'Date.now()'],
   ["the clock's own source", 'a check ships', 'webhooks', /clock: \{/, 'shopify: {'],
   ['the pending version', 'an order that always fails', 'catch-up', ' || version === stored.pendingVersion', ''],
   ['the end of a pending version', 'the next check', 'orders', 'if (stored.pendingVersion)', 'if (false)'],
-  ["the owner's email", 'a check ships', 'catch-up', 'counts.recovered > 0', 'false'],
   ['opaque IDs', 'a longer check', 'shopify-api', "'gid://shopify/Order/'", '/\\D/g'],
 ];
 
-it.each([
-  ...ORDER_RULES.map(([rule, test, ...edit]) => ({ file: 'orders', rule, test, edit })),
-  ...CHECK_RULES.map(([rule, test, ...edit]) => ({ file: 'catch-up', rule, test, edit })),
-])('fails a test without $rule', { timeout: 120_000 }, async ({ file, test, edit }) => {
+it.each(
+  Object.entries({ orders: ORDER_RULES, parcel: PARCEL_RULES, 'catch-up': CHECK_RULES }).flatMap(([file, rules]) =>
+    rules.map(([rule, test, ...edit]) => ({ file, rule, test, edit })),
+  ),
+)('fails a test without $rule', { timeout: 120_000 }, async ({ file, test, edit }) => {
   expect(await runTests(file, `^${test}`, edit)).toMatch(new RegExp(`^not ok \\d+ - ${test}`, 'm'));
+});
+
+it('names the carrier only in carrier.ts', () => {
+  const program = Object.entries(codeOfTemplate('shopify-orders')).filter(([path]) => path.startsWith('lambda/'));
+
+  const knowing = program.filter(([, code]) => /CARRIER_URL|secret\('carrier'\)|\/shipments/.test(code));
+
+  expect(knowing.map(([path]) => path)).toEqual(['lambda/carrier.ts']);
+});
+
+it('subscribes in its README to the topics that it handles, in the version that it queries', () => {
+  const files = codeOfTemplate('shopify-orders');
+  const { code } =
+    blocksOf('examples/shopify-orders/README.md').find(({ language }) => language === 'toml') ?? expect.fail();
+  const topicsIn = (text = '') => text.match(/(?<=['"])\w+\/\w+(?=['"])/g);
+
+  expect(topicsIn(code)).toEqual(topicsIn(files['lambda/webhooks.ts']));
+  expect(files['lambda/shopify-client.ts']).toContain(`API_VERSION = '${/api_version = "(.*)"/.exec(code)?.[1]}'`);
+});
+
+it("holds an order over 500 until it is approved, with the README's rule", { timeout: 120_000 }, async () => {
+  const [rule, test] = ['reasonToHold', 'test('].map(
+    (text) =>
+      blocksOf('examples/shopify-orders/README.md').find(({ code }) => code.includes(text))?.code ?? expect.fail(),
+  );
+  const addRule: Edit = ['own-rule', /export function reasonToHold.*/s, rule ?? ''];
+  const addTest: Edit = ['../test/orders.test', /$/, test ?? ''];
+
+  expect(await runTests('orders', '^an order over 500|^the tag', addRule, addTest)).toMatch(/# pass 2\n# fail 0/);
+  expect(await runTests('orders', '^an order over 500', addTest)).toMatch(/# pass 0\n# fail 1/);
 });
