@@ -27,6 +27,19 @@ it('init prints the commands to run next', async () => {
   ]);
 });
 
+it('init prints the fake shop before the emulator for shopify-orders', async () => {
+  const operator = anOperator({ createProject() {} });
+
+  await operator.run('init', '--template', 'shopify-orders');
+
+  expect(operator.printed.slice(1).map((line) => line.trim())).toEqual([
+    'npm install',
+    'npm run fake-shop',
+    'In a second terminal:',
+    'npm start',
+  ]);
+});
+
 it('start passes every option to the emulator, including --help', async () => {
   const started: (readonly string[])[] = [];
   const operator = anOperator({ startEmulator: async (options) => void started.push(options) });
