@@ -1,4 +1,4 @@
-/** Runs the testing guide's test of failing calls against the consumer of a new project. */
+/** Runs the testing guide's tests of failing calls and of the clock against the consumer of a new project. */
 import assert from 'node:assert/strict';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import * as testing from '../../../packages/local/testing.ts';
@@ -8,18 +8,21 @@ import { loadModule, loadSample } from './load-sample.ts';
 
 const CONSUMER = textOf('examples/basic/lambda/consumer.ts');
 
-async function runSampleWith(consumerCode: string): Promise<unknown> {
+async function runSampleWith(consumerCode: string, text = 'MAIL_API_URL'): Promise<unknown> {
   captureWarnings();
   const globals = { process: { env: {} }, console: { log() {} } };
-  const sample = blocksOf('docs/guides/testing.md').find(({ code }) => code.includes('MAIL_API_URL')) ?? expect.fail();
-  const method = (_object: unknown, _name: string, fake: typeof fetch): void => {
-    const spy = vi.spyOn(globalThis, 'fetch').mockImplementation(fake);
+  const sample = blocksOf('docs/guides/testing.md').find(({ code }) => code.includes(text)) ?? expect.fail();
+  const method = (object: DateConstructor, name: string, fake: never): void => {
+    const spy = (name === 'now' ? vi.spyOn(object, name) : vi.spyOn(globalThis, 'fetch')).mockImplementation(fake);
     onTestFinished(() => spy.mockRestore());
   };
   let result: unknown;
   loadModule(sample.code, globals, {
     'node:assert/strict': assert,
-    'node:test': { test: (_title: string, body: (t: object) => unknown) => (result = body({ mock: { method } })) },
+    'node:test': {
+      test: (_title: string, body: (t: object) => unknown) =>
+        (result = body({ mock: { method }, after: onTestFinished })),
+    },
     'oncehook-local/testing': testing,
     '../lambda/webhooks.ts': { ...loadSample('// lambda/webhooks.ts'), ...loadModule(consumerCode, globals) },
   });
@@ -28,6 +31,10 @@ async function runSampleWith(consumerCode: string): Promise<unknown> {
 
 it('passes', async () => {
   await expect(runSampleWith(CONSUMER)).resolves.toBeUndefined();
+});
+
+it('moves Date.now() with the receiver', async () => {
+  await expect(runSampleWith(CONSUMER, "(Date, 'now'")).resolves.toBeUndefined();
 });
 
 it('fails if the consumer sends no idempotency key', async () => {
