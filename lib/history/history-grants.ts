@@ -46,7 +46,7 @@ export function historyGrants({
     work: [
       allow([...record, 'dynamodb:DeleteItem'], table.tableArn),
       query([HISTORY.timeIndex, HISTORY.bodyIndex]),
-      // The cleanup keeps the records of events with unfinished messages. This index contains only keys.
+      // The cleanup reviews unfinished messages and discards. This index contains only keys.
       allow(['dynamodb:Query'], `${inbox.tableArn}/index/${INBOX.attentionIndex}`),
       allow(['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       onBodies('s3:PutObject'),

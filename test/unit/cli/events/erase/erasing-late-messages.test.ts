@@ -1,16 +1,26 @@
 /** A message's row can outlast its event's row, and its event's retention in history. */
 import { DeleteItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
+import { createWorkFunction } from '../../../../../lambda/entry/work-function.ts';
 import { onceConsumer, Permanent } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { ANN, anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 import { aShippingChain } from '../../../../support/history/a-shipping-chain.ts';
 import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
+import { loadBundle } from '../../../../support/releases/bundles.ts';
+import type { Shop } from './an-erasure.ts';
 
 const BOB = 'bob@example.com';
 const LONG = 'x'.repeat(250);
 const erase = (selection: string): string => `events erase ${selection} --complete --reason request --yes`;
 const REDRIVE = 'dlq redrive --queue outbox --all --process-expired --yes';
+
+/** Lets 32 days pass under 0.26.0, whose cleanup removed the payload of a record that it kept for a message. */
+async function trimAs026(m: Pick<Shop, 'deployWorker' | 'passDays'>) {
+  m.deployWorker(loadBundle('runtime').createWorkFunction);
+  for (let day = 0; day < 32; day += 1) await m.passDays(1);
+  m.deployWorker(createWorkFunction);
+}
 
 /** The receipts of Ann and Bob have been parked for this long. The inbox keeps an event for 14 days, and history for 30. */
 async function parkedFor(days: number, id = 'a') {
@@ -72,15 +82,13 @@ describe.each([
     expect([(await m.run(erase(`--tag ${ANN}`))).code, await m.remains()]).toEqual([0, [[], []]]);
   });
 
-  it('that was discarded long ago loses its error and steps, and then no longer keeps its record', async () => {
+  it('that was discarded long ago has lost its error and steps, and no longer keeps its record', async () => {
     const m = await parkedFor(1, id);
     await m.run('dlq discard --queue outbox --all --reason wrong --yes');
-    await m.wait(60);
 
-    expect([(await m.run(erase(`--tag ${ANN}`))).code, await m.remains()]).toEqual([0, [[], []]]);
+    await m.wait(32);
 
-    await m.wait(31);
-    expect(await m.json('events list')).toMatchObject([{ eventId: `b${id}` }]);
+    expect([await m.json('events list'), await m.remains()]).toEqual([[], [[], []]]);
   });
 
   it('loses its result without --complete too', async () => {
@@ -104,40 +112,29 @@ it('finds a hashed message whose row lacks its ID, as those of 0.25.0 do', async
 });
 
 describe("a record that is kept for its message's sake", () => {
-  it('loses its payload when its own retention ends, and blocks no other erasure', async () => {
-    const m = await parkedFor(29);
-    expect(await m.json('events list')).toMatchObject([{ payload: 'stored' }, { payload: 'stored' }]);
+  it('keeps its payload while the message is parked, and blocks no other erasure', async () => {
+    const m = await parkedFor(70);
 
-    await m.wait(2);
-
-    expect(await m.json(`events list --tag ${ANN}`)).toMatchObject([{ eventId: 'a', payload: 'none' }]);
+    expect(await m.json(`events list --tag ${ANN}`)).toMatchObject([{ eventId: 'a', payload: 'stored' }]);
     await m.buy('c', 'paid', 'cy@example.com').then(() => m.pass(3));
     for (const flag of ['--payload-value', '--tag'])
       expect((await m.run(erase(`${flag} cy@example.com`))).code).toBe(0);
   });
 
-  it('loses its payload in time, although its message has finished shortly before', async () => {
-    const m = await parkedFor(28);
-    await m.run(REDRIVE).then(() => m.pass(3));
-
-    await m.wait(3);
-
-    expect(await m.json(`events list --tag ${ANN}`)).toMatchObject([{ eventId: 'a', payload: 'none' }]);
-    expect((await m.items(HISTORY_CONFIG.table)).length).toBe(2);
-  });
-
-  it("expires after its message's row", async () => {
+  it('expires when its retention has passed since the message finished', async () => {
     const m = await parkedFor(40);
     await m.run(REDRIVE).then(() => m.pass(3));
 
-    await m.wait(16);
-
-    expect(await m.json('events list')).toEqual([]);
+    await m.wait(30);
+    expect(await m.json('events list')).toHaveLength(2);
+    await m.wait(1);
+    expect(await m.items(HISTORY_CONFIG.table)).toEqual([]);
   });
 });
 
-it('an erasure by value names a message whose event no longer has a payload, and its advice erases it', async () => {
-  const m = await parkedFor(40);
+it('an erasure by value names a message whose record 0.26.0 has trimmed, and its advice erases it', async () => {
+  const m = await parkedFor(1);
+  await trimAs026(m);
   await m.run(REDRIVE).then(() => m.pass(3));
 
   const { code, notes } = await m.run(erase(`--payload-value ${ANN}`));
@@ -189,7 +186,7 @@ it.each([
     m.api.fail(() => new Permanent('bad key'));
     await m.buy('a');
     await m.pass(1);
-    for (let day = 0; day < 32; day += 1) await m.passDays(1);
+    await trimAs026(m);
     m.api.fail(() => new Error('503'));
     await m.run(REDRIVE).then(() => m.pass(minutes));
 
@@ -247,7 +244,7 @@ it.each([
   const m = await anUntaggedMailer({ consumer });
   m.release('chain', { on: { paid: async (_event, work) => work.emit('receipt', { to: ANN }) }, tags: () => [] });
   await m.buy('a').then(() => m.pass(1));
-  for (let day = 0; day < 32; day += 1) await m.passDays(1);
+  await trimAs026(m);
   if (minutes === 0)
     await m.stage.client.send(
       new DeleteItemCommand({ TableName: HISTORY_CONFIG.table, Key: { id: { S: 'ledger#a' } } }),

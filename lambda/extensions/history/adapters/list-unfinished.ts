@@ -6,8 +6,8 @@ import { OUTBOX_SOURCE } from '../../../core/inbox/inbox-key.ts';
 
 const PAGE_KEYS = 500;
 
-/** Lists the inbox keys of the messages in the attention index, a page at a time. */
-export async function* listMessages(
+/** Lists the inbox keys of the messages and the parked or discarded events in the attention index, a page at a time. */
+export async function* listUnfinished(
   client: Pick<DynamoDBClient, 'send'>,
   table: string,
 ): AsyncIterable<readonly string[]> {
@@ -16,7 +16,9 @@ export async function* listMessages(
       let from: WireItem | undefined;
       do {
         const { items, next } = await queryAttention(client, table, `${status}#${shard}`, PAGE_KEYS, from);
-        yield items.flatMap(({ id }) => (id?.S?.startsWith(OUTBOX_SOURCE) ? id.S : []));
+        yield items
+          .flatMap(({ id }) => id?.S ?? [])
+          .filter((key) => status === 'parked' || key.startsWith(OUTBOX_SOURCE));
         from = next;
       } while (from !== undefined);
     }
