@@ -45,7 +45,10 @@ export function isRowOfOtherEvent(deadLetter: DeadLetter, row: InboxRow, now: Ep
 }
 
 /** Returns the record of the dead letter's event. If another event has the ID, its key has the second ID. */
-export function findRecord(history: OperatorHistory, deadLetter: ParkedEvent): Promise<HistoryRecord | undefined> {
+export function findRecord(
+  history: Pick<OperatorHistory, 'read'>,
+  deadLetter: ParkedEvent,
+): Promise<HistoryRecord | undefined> {
   const { identity, envelope } = deadLetter;
   if (!mayLackClaim(deadLetter)) return history.read(identity);
   return readOwnRecord(history.read, identity, envelope.wait?.parked?.fingerprint, (record) => {

@@ -37,8 +37,8 @@ export function createScanProgress(
 interface ScanOptions {
   /** A filter that covers the events. All of its messages are returned. */
   readonly whole?: SourceFilter | undefined;
-  /** Called for every row of the inbox. */
-  readonly onRow?: ((record: InboxRecord) => void) | undefined;
+  /** Called for every page of the inbox. */
+  readonly onPage?: ((records: readonly InboxRecord[]) => Promise<void>) | undefined;
 }
 
 /** The events' messages that have a row. Without an option, it scans only if the row of one of the events can have expired. */
@@ -46,27 +46,28 @@ export async function scanMessagesOf(
   { inbox, deployment, clock }: EventServices,
   events: readonly KnownEvent[],
   terminal: Pick<Terminal, 'note'>,
-  { whole, onRow }: ScanOptions = {},
+  { whole, onPage }: ScanOptions = {},
 ): Promise<readonly EventMessage[]> {
   const now = clock.now();
   const oldest = events.reduce<number>((at, event) => Math.min(at, Date.parse(summaryOf(event).receivedAt)), now);
   const window = (await deployedWindow(await deployment.inspection())) ?? days(1);
   const isOld = () => mayBeForgotten({ receivedAt: epochMs(oldest) }, now, window, inbox.readWindows);
-  if ((whole ?? onRow) === undefined && !(await isOld())) return [];
+  if ((whole ?? onPage) === undefined && !(await isOld())) return [];
 
   const keys = new Set(events.flatMap(keysOf));
   const hashed = hashedIdsOf(keys);
   const found: EventMessage[] = [];
-  const onPage = createScanProgress(clock, terminal);
+  const progress = createScanProgress(clock, terminal);
   terminal.note(`Scanning for the rows of old messages. ${describeScan('inbox', await inbox.size())}`);
   for await (const page of inbox.scan()) {
-    for (const record of page.flatMap((each) => (each.kind === 'row' ? each.record : []))) {
-      onRow?.(record);
+    const records = page.flatMap((each) => (each.kind === 'row' ? each.record : []));
+    await onPage?.(records);
+    for (const record of records) {
       const { key, source, eventId, type: topic, messageId: id = hashed.get(key) ?? eventId } = record.row;
       const isWanted = whole ? matchesSource(id, { ...whole, withRepairs: true }) : keys.has(eventOfMessage(id));
       if (source === OUTBOX_SOURCE && isWanted) found.push({ id, topic, status: 'emitted' });
     }
-    onPage(page.length);
+    progress(page.length);
   }
   return found;
 }

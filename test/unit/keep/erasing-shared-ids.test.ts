@@ -154,11 +154,3 @@ it('a complete erasure discards a failing event that was resent with its right t
 
   expect([code, k.seen, await k.parked()]).toEqual([0, [], []]);
 });
-
-it('an erasure by tag without --complete says that it has not checked parked work without a record', async () => {
-  const k = await aKeeper();
-
-  const { notes } = await k.run('events erase --tag cus_1 --reason request --yes');
-
-  expect(notes).toMatch(/parked work whose event is not in history.*--complete/);
-});

@@ -55,7 +55,7 @@ describe('events erase --tenant', () => {
 
     const { notes } = await h.run(ERASE);
 
-    expect(notes).toMatch(/failed +ledger\/acme 1002\n[\s\S]*emitted +ledger\/acme#1001#1/);
+    expect(notes).toMatch(/unfinished.*\n +failed .* ledger\/acme 1002 .*\n +emitted +ledger\/acme#1001#1/);
     expect(notes).not.toContain('acme2');
   });
 
@@ -76,16 +76,15 @@ describe('events erase --tenant', () => {
     expect([code, h.api.sent, h.inQueue('outbox'), h.inQueue('outboxDlq')]).toEqual([0, [], [], []]);
   });
 
-  it('ends with one command, however many messages it leaves', async () => {
+  it("advises --complete, which then stops this tenant's messages only", async () => {
     const h = await aTenantLedger();
     for (const id of ['1', '2', '3', '4']) await h.postBoth(paid(id));
 
     const { notes } = await h.run(`${ERASE} --yes`);
-    const after = notes.slice(notes.indexOf('4 events erased'));
-    await h.runSuggested(after);
+    await h.run(`${ERASE} --yes --complete`);
     await h.pass(1);
 
-    expect(after.match(/npx oncehook .* --tenant acme /g)).toHaveLength(1);
+    expect(notes).toMatch(/Remaining: 4 outbox messages: .* add --complete/);
     expect(h.api.sent.map((id) => id.split('#')[0])).toEqual(Array(4).fill('ledger/acme2'));
   });
 
@@ -101,15 +100,8 @@ describe('events erase --tenant', () => {
 
     const { code, notes } = await h.run(`${ERASE} --yes`);
 
-    expect(notes).toMatch(/failed +ledger\/acme unrecorded\n[\s\S]*failed +ledger\/acme#old#1/);
-    expect([code, notes]).toEqual([2, expect.stringContaining('Not erased: 2 inbox rows')]);
-  });
-
-  it('suggests the IDs of the named events, so that the command does not stop the whole tenant', async () => {
-    const h = await aTenantLedger();
-    await h.postBoth(paid('1001'));
-
-    expect((await h.run(`${ERASE} 1001 --yes`)).notes).toContain('events erase ledger/acme 1001 --complete ');
+    expect(notes).toMatch(/failed .* ledger\/acme unrecorded .*\n +failed +ledger\/acme#old#1/);
+    expect([code, notes]).toEqual([2, expect.stringContaining('Remaining: 1 event and 1 outbox message')]);
   });
 
   it('says that a mistyped tenant matches nothing, and names no other tenant', async () => {

@@ -1,4 +1,4 @@
-/** What `events erase --complete` prints before and after it acts. */
+/** What `events erase` prints before and after it acts. */
 import type { Terminal } from '../../base/ports.ts';
 import { abridged, plural, printable, shellWord } from '../../base/printable.ts';
 import { suggest } from '../../base/suggest.ts';
@@ -8,12 +8,14 @@ import { type KnownEvent, splitKey, summaryOf } from '../../records/event-summar
 import { asJsonLine, countOf, nameOf, withTenantField } from '../../records/report.ts';
 import { shownStatusOfMessage } from '../../records/unfinished-messages.ts';
 import { preview } from '../../toolkit/bulk.ts';
-import { previewLine } from '../shared/bulk.ts';
+import { createTenantCounts } from '../../toolkit/tenant-counts.ts';
+import { createPrintResult, previewLine, resultLine } from '../shared/bulk.ts';
 import { deadLetterOf } from './discard-unfinished.ts';
 import { type Item, keyOf, type Obstacle, type Selection, type Survey, type Unfinished } from './find-unfinished.ts';
 
 export interface ReportOptions {
   readonly json?: true;
+  readonly complete?: true;
   readonly tag?: string | undefined;
   readonly payloadValue?: string | undefined;
 }
@@ -37,14 +39,35 @@ function counted(items: readonly Item[]): string {
     .join(' and ');
 }
 
-/** @returns the part of the question that names the discards. */
+/** @returns the question to confirm. */
 export async function previewSelection(
   services: HistoryServices,
-  { discardable, whole }: Selection,
+  { keys, discardable, whole }: Selection,
   { events, unfinished }: Survey,
   fields: ReadonlyMap<string, readonly string[]>,
+  { complete, tag }: ReportOptions,
   terminal: Terminal,
 ): Promise<string> {
+  const question = `Permanently erase ${countOf(events.length)}`;
+  const where = ({ key }: Item): string =>
+    fields.has(key) ? `  matched in ${printable(abridged(fields.get(key)?.join(', ') ?? ''))}` : '';
+  function list(items: Survey['unfinished'], title: string): Survey['unfinished'] {
+    if (items.length > 0) terminal.note(`${counted(items)} ${title}:`);
+    preview(terminal, items, (each) =>
+      'event' in each
+        ? `  ${previewLine(each.event)}${where(each)}`
+        : `  ${shownStatusOfMessage(each.message).padEnd(10)}  ${shownName(each)} (${printable(each.message.topic)})${where(each)}`,
+    );
+    return items;
+  }
+  if (tag !== undefined) createTenantCounts('event', [...keys]).print(terminal);
+  if (complete !== true) {
+    terminal.note(`${countOf(events.length)} to erase.`);
+    preview(terminal, events, previewLine);
+    list(unfinished, 'unfinished, which only --complete stops');
+    return `${question}?`;
+  }
+
   if (whole !== undefined)
     terminal.note(
       'First remove the tenant from `findTenant` and wait a minute. Events that arrive later are not erased.',
@@ -56,27 +79,17 @@ export async function previewSelection(
   );
   for (const event of own.slice(0, SAMPLE)) terminal.note(`  ${previewLine(event)}`);
   if (own.length > SAMPLE) terminal.note(`  … and ${own.length - SAMPLE} more`);
-  const where = ({ key }: Item): string =>
-    fields.has(key) ? `  matched in ${printable(abridged(fields.get(key)?.join(', ') ?? ''))}` : '';
-  function list(obstacles: readonly Obstacle[], title: string): Survey['unfinished'] {
-    const items = unfinished.filter(({ key, obstacle }) => discardable.has(key) && obstacles.includes(obstacle));
-    if (items.length > 0) terminal.note(`${counted(items)} ${title}:`);
-    preview(terminal, items, (each) =>
-      'event' in each
-        ? `  ${previewLine(each.event)}${where(each)}`
-        : `  ${shownStatusOfMessage(each.message).padEnd(10)}  ${shownName(each)} (${printable(each.message.topic)})${where(each)}`,
-    );
-    return items;
-  }
-  const unapplied = list(['unapplied'], 'to DISCARD UNFINISHED');
+  const withObstacle = (...obstacles: readonly Obstacle[]) =>
+    unfinished.filter(({ key, obstacle }) => discardable.has(key) && obstacles.includes(obstacle));
+  const unapplied = list(withObstacle('unapplied'), 'to DISCARD UNFINISHED');
   const waiting = list(
-    ['queued', 'running'],
+    withObstacle('queued', 'running'),
     'queued or running, which may still apply and send messages. Whatever is left unfinished is discarded',
   );
   const deadLetters = unapplied.flatMap((each) => ('event' in each ? deadLetterOf(each.event) : []));
   for (const warning of (await findHeldSequences(services, deadLetters)).values()) terminal.note(`Warning: ${warning}`);
-  if (unapplied.length > 0) return `, discard ${counted(unapplied)} unfinished`;
-  return waiting.length > 0 ? ', discard what stays unfinished' : '';
+  const later = waiting.length > 0 ? ', discard what stays unfinished' : '';
+  return `${question}${unapplied.length > 0 ? `, discard ${counted(unapplied)} unfinished` : later}, and delete their dead letters?`;
 }
 
 const whyOf = (isPaused: boolean): Readonly<Record<Obstacle, string>> => ({
@@ -91,14 +104,22 @@ const whyOf = (isPaused: boolean): Readonly<Record<Obstacle, string>> => ({
   stuck: `stuck in the outbox table. Run the command again after: ${suggest('outbox redrive --id ID')}`,
 });
 
+const NOT_STOPPED =
+  'unfinished or in a DLQ, and not stopped. Run the command again when that has ended, or add --complete to discard it';
 const HELD_UP = 'not erased while a related event, message or dead letter may be left. Run the command again';
 const INTERRUPTED = 'not erased before the interruption';
 const NOT_SCANNED = 'not erased until the dead-letter queues can be read completely';
 
-export function createReport({ json }: ReportOptions, terminal: Terminal) {
-  const discarded = new Map<string, Item>();
-  let erased: number | undefined;
+export function createReport({ json, complete }: ReportOptions, terminal: Terminal) {
+  const [discarded, erased] = [new Map<string, Item>(), new Set<string>()];
+  const print = createPrintResult(terminal, json, 'events');
+  /** Prints the event at once, because after an error a second run could not find it by its value. */
+  function onErased(key: string): void {
+    if ((json || !complete) && !erased.has(key)) print(true, resultLine({ key, ok: true }, 'erased', json));
+    erased.add(key);
+  }
   return {
+    erased: onErased,
     discarded(item: Item): void {
       const name = item.messageId ?? item.key;
       if (!discarded.has(name)) terminal.print(json ? asJson('discarded', item) : `${shownName(item)}  discarded`);
@@ -115,14 +136,13 @@ export function createReport({ json }: ReportOptions, terminal: Terminal) {
       const remaining = new Map<string, Item & { readonly why: string }>();
       for (const key of events.filter((event) => !isErased(event)).map(keyOf))
         remaining.set(key, { key, why: isInterrupted ? INTERRUPTED : isScanned ? HELD_UP : NOT_SCANNED });
-      for (const each of unfinished.toReversed())
-        remaining.set(each.messageId ?? each.key, { ...each, why: why[each.obstacle] });
-      const done = events.map(keyOf).filter((key) => !remaining.has(key));
-      erased = done.length;
-      if (json) {
-        for (const key of done) terminal.print(asJson('erased', { key }));
-        for (const each of remaining.values()) terminal.print(asJson('remaining', each, each.why));
-      }
+      for (const { obstacle, ...item } of unfinished.toReversed())
+        remaining.set(item.messageId ?? item.key, {
+          ...item,
+          why: complete || obstacle === 'stuck' ? why[obstacle] : NOT_STOPPED,
+        });
+      for (const key of events.filter(isErased).map(keyOf)) onErased(key);
+      if (json) for (const each of remaining.values()) terminal.print(asJson('remaining', each, each.why));
       for (const [reason, items] of Map.groupBy(remaining.values(), (each) => each.why)) {
         terminal.note(`Remaining: ${counted(items)}: ${reason}`);
         preview(terminal, items, (each) => `  ${shownName(each)}`);
@@ -130,10 +150,7 @@ export function createReport({ json }: ReportOptions, terminal: Terminal) {
       return remaining.size > 0;
     },
     summary: (): string =>
-      [
-        erased === undefined ? 'The erasure is incomplete.' : `${countOf(erased)} erased.`,
-        `${counted([...discarded.values()]) || 'Nothing'} discarded.`,
-      ].join(' '),
+      `${countOf(erased.size)} erased.${complete ? ` ${counted([...discarded.values()]) || 'Nothing'} discarded.` : ''}`,
   };
 }
 

@@ -1,9 +1,9 @@
 /**
- * `events erase --complete` discards what is unfinished, deletes its dead letters, and erases the inbox rows and then
+ * `events erase` erases an event when it and its messages have ended: first its dead letters, then the inbox rows, and then
  * history. An event is selected through its history record, which is erased last, so the same command finds whatever an
  * interrupted run has left.
  *
- * Without the flag, nothing is stopped, because scripts erase one leaked payload and expect its messages to be sent.
+ * `--complete` first discards what is unfinished. Without it, nothing is stopped or awaited.
  */
 
 import { eventOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
@@ -14,7 +14,6 @@ import { isStopped } from '../../pause/pause.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import type { KnownEvent } from '../../records/event-summary.ts';
 import { keysOf } from '../../records/find-repairs.ts';
-import { countOf } from '../../records/report.ts';
 import { runBulk } from '../../toolkit/bulk.ts';
 import { confirm } from '../../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
@@ -35,24 +34,28 @@ import { eraseCopies, eraseLoose } from './erase-bodies.ts';
 import { searchUnchecked } from './find-unchecked.ts';
 import { keyOf, type Selection, survey, type Unfinished } from './find-unfinished.ts';
 import { notePlaces } from './note-places.ts';
-import { createReport, noteIncomplete, previewSelection } from './report-complete.ts';
+import { createReport, noteIncomplete, previewSelection } from './report.ts';
 import { noteRemnants } from './report-remnants.ts';
 import type { Bodies } from './search-bodies.ts';
 import { findErasedWithData, hasResult, withTheirRepairs } from './select-erasable.ts';
 
-export async function eraseCompletely(
+export async function eraseSelection(
   services: HistoryServices,
   erasure: Erasure,
   { all: events, whole, fields, remnants, bodies, matches, seen, gaps: unread, ofTenants, ...found }: Selected,
   context: Context,
 ): Promise<ExitCode> {
   const [{ filter, decision, options, isBehind }, { terminal }] = [erasure, context];
+  // An erasure removes the tag or value, after which a second run could not find what is left. IDs and other filters can.
+  const isByContent = (filter.tag ?? filter.payloadValue) !== undefined;
+  // Example: a failing event's payload has a secret. History loses it at once, and the event still finishes.
+  const isAtOnce = !isByContent && options.complete !== true;
   const erasable = new Set(events.flatMap(keysOf));
   const expired = found.scanned.map(({ id }) => eventOfMessage(id)).filter((key) => !erasable.has(key));
   const selection: Selection = {
     events,
     keys: new Set([...erasable, ...expired]),
-    discardable: new Set([...(await found.discardable()).flatMap(keysOf), ...expired]),
+    discardable: new Set([...found.discardable.flatMap(keysOf), ...(options.complete ? expired : [])]),
     whole,
     scanned: found.scanned,
     includesPossiblyApplied: options.possiblyApplied === true,
@@ -65,12 +68,17 @@ export async function eraseCompletely(
         'Let it finish, or add --possibly-applied. Nothing was changed.',
     );
   }
-  const discards = await previewSelection(services, selection, before, fields, terminal);
-  const isEmpty = selection.keys.size + bodies.loose.length === 0;
-  if (!isEmpty) {
-    const question = `Permanently erase ${countOf(events.length)}${discards}, and delete their dead letters?`;
+  // Without a discard, what is unfinished now is left, even if it finishes during the confirmation.
+  const skipped = isAtOnce || options.complete ? [] : before.unfinished;
+  const omitted = withLinked(
+    skipped.map(({ key }) => linkOf(key)),
+    events,
+    bodies,
+  );
+  const shown = { ...before, events: before.events.filter((event) => !omitted.has(linkOf(keyOf(event)))) };
+  const question = await previewSelection(services, selection, shown, fields, options, terminal);
+  if (shown.events.length + expired.length + bodies.loose.length > 0)
     await confirm(terminal, question, options.yes === true);
-  }
 
   const report = createReport(options, terminal);
   const unchecked = searchUnchecked(services, selection, options);
@@ -84,32 +92,42 @@ export async function eraseCompletely(
       context,
       interruption,
       onDiscarded: report.discarded,
-      async onUnselected(deadLetter, item) {
+      async onUnselected(deadLetter, item, record) {
         await remnants?.onDeadLetter(deadLetter, item);
-        await unchecked.onDeadLetter(deadLetter, item);
+        unchecked.onDeadLetter(deadLetter, item, record);
       },
     };
     const isPaused = isStopped(await (await services.deployment.worker()).state());
-    const scanned = await deleteDeadLetters(job, await discardRows(job, isPaused));
+    const scanned = await deleteDeadLetters(
+      job,
+      options.complete ? await discardRows(job, isPaused) : before.unfinished,
+    );
     if (interruption.aborted) return 'interrupted';
 
     const current = await survey(services, selection);
     const left = [...scanned.left, ...(await findStuck(services, selection))];
-    const heldUp = await findHeldUp(services, selection, current.events, bodies, [...current.unfinished, ...left]);
-    const isFree = (key: string): boolean => scanned.isComplete && selection.keys.has(key) && !heldUp.has(linkOf(key));
+    const heldUp = await findHeldUp(services, selection, current.events, bodies, [
+      ...skipped,
+      ...current.unfinished,
+      ...left,
+    ]);
+    const isFree = (key: string): boolean =>
+      selection.keys.has(key) && (isAtOnce || (scanned.isComplete && !heldUp.has(linkOf(key))));
     const free = current.events.filter((event) => isFree(keyOf(event)));
     const hasNoBodies = await eraseCopies(services, free, bodies, scanned.bodyHashes, terminal);
     if (scanned.isComplete) await eraseLoose(services, bodies, current.events, context);
-    // An erasure removes the value, after which a second run could not report that a body is still parked.
-    const isPostponed = !hasNoBodies && (options.tag ?? options.payloadValue) !== undefined;
+    const isPostponed = !hasNoBodies && isByContent;
     const isReady = (key: string): boolean => !isPostponed && isFree(key);
     const ready = isPostponed ? [] : free;
     const messageIds = found.scanned.map(({ id }) => id).filter((id) => isReady(eventOfMessage(id)));
     const rows = await eraseInboxData(services, ready, messageIds, terminal, interruption);
-    const changed = rows.left;
+    const changed = isAtOnce ? 0 : rows.left;
     if (changed > 0) terminal.note('History was not erased, because some work is unfinished. Run the command again.');
     const unerased = changed > 0 ? [] : await omitErased(services, ready, interruption);
-    await eraseEvents(services, unerased, bodies, decision, interruption, () => advance(unerased.length));
+    await eraseEvents(services, unerased, bodies, decision, interruption, (key) => {
+      report.erased(key);
+      advance(unerased.length);
+    });
     if (interruption.aborted) noteErasedRows(rows, terminal);
 
     after = await survey(services, selection);
@@ -117,7 +135,7 @@ export async function eraseCompletely(
       record?.erased !== undefined && !hasResult(inbox) && isReady(record.key) && changed === 0;
     const causes = { isPaused, isScanned: scanned.isComplete, isInterrupted: interruption.aborted };
     const hasRemains = report.result(after.events, isDone, [...after.unfinished, ...left], causes);
-    isComplete = !hasRemains && hasNoBodies && changed === 0 && scanned.isComplete && !scanned.hasUnreadable;
+    isComplete = !hasRemains && hasNoBodies && rows.left === 0 && scanned.isComplete && !scanned.hasUnreadable;
     return interruption.aborted ? 'interrupted' : 'finished';
   });
   if (ended !== 'finished') return EXIT.unexpected;
@@ -125,14 +143,13 @@ export async function eraseCompletely(
   const remaining = (await remnants?.finish([...selection.keys, ...matches.flatMap(keysOf)])) ?? [];
   await noteRemnants(services, remaining, { ...options, ...decision }, terminal);
   const hasOthers = unchecked.report(terminal) || remaining.length > 0;
-  if (isEmpty && !hasOthers && bodies.gaps.size === 0) {
+  if (selection.keys.size + bodies.loose.length + bodies.gaps.size === 0 && !hasOthers) {
     const hasTenant = splitSourceFilter(options).tenant !== undefined;
     terminal.note(
       `Nothing was selected. Unless this is a repeat, check the spelling.${hasTenant ? ' Tenant IDs are case-sensitive.' : ''}`,
     );
   }
-  const unsearched =
-    (filter.tag ?? filter.payloadValue) === undefined ? [] : await findErasedWithData(services, filter, seen);
+  const unsearched = isByContent ? await findErasedWithData(services, filter, seen) : [];
   const gaps = [...(isBehind ? [WAS_BEHIND] : []), ...unread, ...bodies.gaps];
   noteIncomplete({ gaps, unsearched, ofTenants }, options, terminal);
   return isComplete && !hasOthers && gaps.length + unsearched.length + ofTenants === 0 ? EXIT.done : EXIT.unexpected;
