@@ -18,7 +18,7 @@ import type { Verdict } from './verdict.ts';
 /** Returns a verdict if the handler must not run. */
 export async function checkBeforeRun(store: Store, attempt: Running): Promise<Verdict | undefined> {
   const verdict = await findReasonNotToRun(store, attempt);
-  if (usesOperatorDecision(verdict) && !(await forgetAcceptedFailures(attempt))) return { kind: 'claim-lost' };
+  if (mayUseOperatorDecision(verdict) && !(await forgetAcceptedFailures(attempt))) return { kind: 'claim-lost' };
   return verdict;
 }
 
@@ -47,9 +47,11 @@ const isOvertakenPlaceholder = ({ isShared, event }: Claim): boolean =>
   isShared === true && event.fingerprint?.isPlaceholder === true;
 
 /**
- * Whether the attempt acts on a redrive with `--process-unconfirmed`, which lets a doubtful call run again. It does if the
- * handler runs, and also if the event is parked for another call. Example: the operator accepts the call `charge`, and the
- * event is then parked for `mail`. If the first decision were not used now, the two parks would take turns forever.
+ * Whether to act on a redrive's `--process-unconfirmed`, which lets a doubtful call run again. Without that flag, nothing
+ * happens. The decision is used if the handler runs, and also if the event is parked for another call.
+ *
+ * Example: the operator accepts the call `charge`, and the event is then parked for `mail`.
+ * If the first decision were not used now, the two parks would take turns forever.
  */
-const usesOperatorDecision = (verdict: Verdict | undefined): boolean =>
+const mayUseOperatorDecision = (verdict: Verdict | undefined): boolean =>
   verdict === undefined || (verdict.kind === 'park' && verdict.reason === 'unconfirmed');
