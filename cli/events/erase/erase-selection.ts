@@ -69,12 +69,8 @@ export async function eraseSelection(
     );
   }
   // Without a discard, what is unfinished now is left, even if it finishes during the confirmation.
-  const skipped = isAtOnce || options.complete ? [] : before.unfinished;
-  const omitted = withLinked(
-    skipped.map(({ key }) => linkOf(key)),
-    events,
-    bodies,
-  );
+  const mayOmit = isByContent && options.complete !== true;
+  const omitted = mayOmit ? await findHeldUp(services, selection, events, bodies, before.unfinished) : new Set();
   const shown = { ...before, events: before.events.filter((event) => !omitted.has(linkOf(keyOf(event)))) };
   const question = await previewSelection(services, selection, shown, fields, options, terminal);
   if (shown.events.length + expired.length + bodies.loose.length > 0)
@@ -106,13 +102,9 @@ export async function eraseSelection(
 
     const current = await survey(services, selection);
     const left = [...scanned.left, ...(await findStuck(services, selection))];
-    const heldUp = await findHeldUp(services, selection, current.events, bodies, [
-      ...skipped,
-      ...current.unfinished,
-      ...left,
-    ]);
-    const isFree = (key: string): boolean =>
-      selection.keys.has(key) && (isAtOnce || (scanned.isComplete && !heldUp.has(linkOf(key))));
+    const heldUp = await findHeldUp(services, selection, current.events, bodies, [...current.unfinished, ...left]);
+    const hasEnded = (link: string): boolean => scanned.isComplete && !heldUp.has(link) && !omitted.has(link);
+    const isFree = (key: string): boolean => selection.keys.has(key) && (isAtOnce || hasEnded(linkOf(key)));
     const free = current.events.filter((event) => isFree(keyOf(event)));
     const hasNoBodies = await eraseCopies(services, free, bodies, scanned.bodyHashes, terminal);
     if (scanned.isComplete) await eraseLoose(services, bodies, current.events, context);

@@ -36,7 +36,11 @@ it.each([
   ["a timeout's note", ['notes'], buildNoteTimeout('inbox', claim, T0, error, counts)],
   ['a release', [], buildRelease('inbox', claim, 'failed', T0, error, counts)],
   ['a finish', [], buildSupersede('inbox', claim, T0, undefined, undefined)],
-  ['a clear', ['clears'], operator.buildClear('inbox', record, { ...action, at: '', was: 'failed' })],
+  [
+    'a clear',
+    ['clears'],
+    operator.buildClear('inbox', record, { ...action, at: '', was: 'failed', processedAt: undefined }),
+  ],
   ["an event's park", ['parks'], operator.buildPark('inbox', row, action)],
   ["an event's discard", ['discards'], operator.buildDiscard('inbox', row, action)],
   ["a message's hold", ['marks'], message.buildHold(target, row, action)],

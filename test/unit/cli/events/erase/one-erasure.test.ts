@@ -11,7 +11,7 @@ import { anAddressee, PAID } from '../../../../support/history/an-addressee.ts';
 import { isHistoryCall } from '../../../../support/history/test-system.ts';
 import { sdkError } from '../../../../support/protocol.ts';
 import { addTo } from '../../../../support/releases/two-releases.ts';
-import { erase } from './an-erasure.ts';
+import { erase, statesIn } from './an-erasure.ts';
 
 const BOB = 'bob@example.com';
 
@@ -85,6 +85,18 @@ describe('without --complete,', () => {
       expect([h.code.calls, await h.balances()]).toEqual([['contact', 'render', 'mail'], { e1: 1 }]);
     },
   );
+
+  it('an event that the preview left out is not erased, although it finishes during the confirmation', async () => {
+    const m = await anUntaggedMailer();
+    await m.buy('done').then(() => m.pass(1));
+    await m.buy('late');
+    const operator = m.operate();
+    Object.assign(operator.context.terminal, { isInteractive: true, ask: () => m.pass(1).then(() => 'y') });
+
+    const code = await operator.run(...`events erase --payload-value ${ANN} --reason request`.split(' '));
+
+    expect([code, await statesIn(m)]).toEqual([2, { 'ledger#done': 'processed erased', 'ledger#late': 'processed' }]);
+  });
 
   it('the preview lists 20 events, and counts only those that will be erased', async () => {
     const m = await anUntaggedMailer();
