@@ -10,6 +10,6 @@ export function requireRelease(stack: string, outputs: Outputs, receiver: string
   const has = (part: keyof typeof PARTS): boolean => `${receiver}${PARTS[part][0]}` in outputs;
   if (!has('inboxTable') || has('parkedBucket')) return;
   throw new UserError(
-    `Stack "${stack}" is too old for this CLI. Upgrade it to Oncehook 0.24.0, and then to each later release in turn, as CHANGELOG.md describes. Until then, use the CLI of the stack's own release. Nothing was changed.`,
+    `Stack "${stack}" is too old for this CLI. Upgrade it to Oncehook 0.24.0, and then to each later release in turn, as CHANGELOG.md describes in Oncehook's commit ea86d8d1. Until then, use the CLI of the stack's own release. Nothing was changed.`,
   );
 }

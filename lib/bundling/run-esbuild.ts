@@ -70,7 +70,7 @@ const TEXT_FORMAT =
 
 /** Without this advice, the obvious fix for the missing export would remove the user's tables from the stack. */
 const KEEP_TABLES =
-  'Do not just delete defineTables, or a deployment removes its tables. Follow node_modules/oncehook/docs/operations/upgrade-notes.md#move-the-tables-of-definetables.';
+  'Do not just delete defineTables, or a deployment removes its tables. Follow "Move the tables of defineTables" in docs/operations/upgrade-notes.md of Oncehook\'s commit ea86d8d1.';
 
 function fixesFor(errors: readonly Message[], bundling: BundlingOptions): ReadonlySet<string> {
   const fixes = new Set<string>();

@@ -2,7 +2,6 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { sectionLinkedIn } from '../support/docs/linked-advice.ts';
 import { stackOf } from '../support/releases/surface.ts';
 import { aFolder } from '../support/stack/a-folder.ts';
 
@@ -59,17 +58,16 @@ const codeIn = (message: string, start: RegExp): string =>
 const statefulIn = (lines: readonly string[]) =>
   lines.filter((line) => line.startsWith('AWS::')).map((line) => line.replace(/ (Delete|Retain\w*) /, ' '));
 
-it('keeps every stateful logical ID of a clone with the layout of lambda/handlers/ that follows the messages and the manual', () => {
+it('keeps every stateful logical ID of a clone with the layout of lambda/handlers/ that moves its table into its app', () => {
   const deployed = readFileSync(join(root, 'test/compat/fixtures/stacks/define-tables-prod.txt'), 'utf8');
   const clone = aClone({ ...HANDLERS_LAYOUT, 'lambda/webhooks.ts': entryWith('example') });
 
   clone.write('lambda/webhooks.ts', codeIn(clone.refusal(), /^export \*/));
-  const steps = sectionLinkedIn(clone.refusal());
-  const quoted = (start: string): string => new RegExp(`\`(${start}.*?)\``).exec(steps)?.[1] ?? expect.fail(start);
-  const logicalId = deployed.split(/\s/).find((word) => word.includes(quoted('StorageTables'))) ?? expect.fail();
-  const [, sample = ''] = /```ts\n(.*?)```/s.exec(steps) ?? [];
-  clone.write('bin/app.ts', appWith({ code: sample.replace('LOGICAL_ID', logicalId), props: quoted('tables:') }));
-  clone.write('lambda/handlers/tables.ts', quoted('export '));
+  const code = `const accounts = new TableV2(stack, 'Table-accounts', { partitionKey: { name: 'accountId', type: 'S' } });
+accounts.node.defaultChild.overrideLogicalId('${deployed.split(/\s/).find((word) => word.includes('StorageTablesaccounts'))}');`;
+  const app = appWith({ code, props: 'tables: { accounts }' });
+  clone.write('bin/app.ts', `import { TableV2 } from 'aws-cdk-lib/aws-dynamodb';\n${app}`);
+  clone.write('lambda/handlers/tables.ts', "export { tables } from 'oncehook';");
   const stack = clone.synthesize();
 
   const recorded = statefulIn(deployed.split('\n'));
@@ -85,7 +83,7 @@ it('refuses that layout in a clone that has no lambda/webhooks.ts', () => {
 it('refuses an entry module that calls defineTables, and warns against deleting the call', () => {
   const clone = aClone({ 'lambda/webhooks.ts': `${entryWith('own')}\n${TABLES}` });
 
-  expect(clone.refusal()).toMatch(/Do not just delete defineTables.*upgrade-notes/);
+  expect(clone.refusal()).toMatch(/Do not just delete defineTables.*upgrade-notes.*ea86d8d1/);
 });
 
 it("refuses ONCEHOOK_SOURCES instead of deploying the example's sources", () => {

@@ -2,7 +2,6 @@
 import { expect, it } from 'vitest';
 import { days, hours } from '../../../lambda/core/time.ts';
 import { CONFIG } from '../../support/config.ts';
-import { commandsOf } from '../../support/docs/pages.ts';
 import { aKeeper } from '../../support/history/a-keeper.ts';
 import { noise } from '../../support/history/test-system.ts';
 
@@ -23,16 +22,13 @@ it.each([
   expect([code, [...k.kept.keys()]]).toEqual([0, []]);
 });
 
-it("the upgrade guide's move to a new bucket recovers an event and its large body after a rollback", async () => {
+it("a move of the objects to a new bucket recovers an event and its large body after a rollback", async () => {
   const k = await aKeeper({ isOff: true });
   await k.deliver('e1', 'broken', LARGE).then(() => k.passDays(31));
   const old = new Map(k.kept);
   k.kept.clear();
   expect(await k.json('dlq list')).toEqual([]);
 
-  expect(commandsOf('docs/operations/upgrade-notes.md').join()).toContain(
-    'aws s3 mv --recursive s3://OLD_BUCKET s3://NEW_BUCKET',
-  );
   for (const [key, bytes] of old) k.kept.set(key, bytes);
   k.deploy('broken');
   await k.run('dlq redrive --id e1 --process-expired --yes').then(() => k.pass(1));
