@@ -14,6 +14,7 @@ import { MAX_COPIED_FIELDS, MAX_EVENTS } from '../providers/engine/batch.ts';
 import { repeatedHeader } from '../providers/engine/event-id.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
+import { HASHES_EMPTY_REQUEST_ID } from '../upgrade/former-ids.ts';
 import { createCollisionMarker } from './earlier-rows.ts';
 import { batchId, idsOf } from './event-id.ts';
 import { eventTimeAt } from './event-time.ts';
@@ -85,7 +86,7 @@ export function identify(
   options: IdentifyOptions = {},
 ): Identified {
   const { provider } = source;
-  const { headers: allHeaders, body: rawBody, receivedAt, requestId } = request;
+  const { headers: allHeaders, body: rawBody, receivedAt } = request;
   const { decoded, queryHash } = options;
   const repeated = repeatedHeader(provider, allHeaders);
   const parsed: ParsedBody =
@@ -121,7 +122,8 @@ export function identify(
   const content = decoded ?? (provider.scheme.signs === 'inflated' ? plainBytes : undefined);
   const hashes = hashesOf(content === undefined ? bodyHash : sha256Hex(content), options);
   const value = parsed.kind === 'parsed' ? parsed.value : undefined;
-  // A queued delivery has no request ID. A queued batch brings its whole `receipt` instead.
+  // A queued delivery has no request ID. A queued batch usually brings its whole `receipt` instead.
+  const requestId = request.requestId ?? (HASHES_EMPTY_REQUEST_ID in provider ? '' : undefined);
   const requestHash = requestId === undefined ? '' : `_${sha256Hex(requestId).slice(0, 8)}`;
   const context = {
     source,

@@ -26,3 +26,9 @@ export function formerIdOf(
   const former = idAt({ id: rule.former }, headers, body);
   return former === idAt(preset, headers, body) ? undefined : former;
 }
+
+/**
+ * Marks `hmac({ id: 'delivery' })`, whose IDs end in the hash of an empty request ID if the real one is unknown. That is
+ * so for a batch that was queued before its source got that option. With any other preset, such an ID has no hash.
+ */
+export const HASHES_EMPTY_REQUEST_ID = Symbol.for('oncehook.hashesEmptyRequestId');
