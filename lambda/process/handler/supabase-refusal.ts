@@ -10,25 +10,28 @@ import { fieldsOf } from '../../core/unknown-value.ts';
 const STATUS = /^(402|405|423)$/;
 
 /**
- * PostgreSQL's class 42, such as a missing table or column, and PostgREST's own errors. Three of those depend on the
- * data: an empty page, no single row, and more changed rows than the call allows.
+ * PostgreSQL's class 42, such as a missing table or column, and PostgREST's own errors. Some of those depend on the
+ * data: a schema, table or role that exists already, an empty page, no single row, and too many changed rows.
  *
  * @see https://docs.postgrest.org/en/stable/references/errors.html
  */
-const DATABASE_CODE = /^(42[0-9A-Z]{3}|PGRST(?!103|116|124)\d{3})$/;
+const DATABASE_CODE = /^(42(?!P06|P07|710)[0-9A-Z]{3}|PGRST(?!103|116|124)\d{3})$/;
 
 /**
- * Storage has no such bucket or project, or rejects the key. The last two say that an Edge Function is not deployed.
+ * Storage has no such bucket or project, or rejects the key, or a feature of Auth is switched off. Auth's `otp_disabled`
+ * depends on the data, because it is also the answer for an unknown user.
  *
  * @see https://supabase.com/docs/guides/storage/debugging/error-codes
- * @see https://supabase.com/docs/guides/functions/error-codes
+ * @see https://supabase.com/docs/guides/auth/debugging/error-codes
  */
-const SERVICE_CODE = /^(NoSuchBucket|TenantNotFound|InvalidJWT|NOT_FOUND|NOT_FOUND_FUNCTION_BLOB)$/;
+const SERVICE_CODE = /^(NoSuchBucket|TenantNotFound|InvalidJWT|(signup|manual_linking|[a-z]+_provider)_disabled)$/;
 
 /** Describes the refusal in one part of Supabase's result, such as its `error`, without quoting any data. */
 export function supabaseRefusalIn(report: unknown): readonly string[] {
-  const { status, statusCode = status, headers, code: given } = fieldsOf(report);
+  const { status, statusCode = status, headers, code } = fieldsOf(report);
   if (STATUS.test(`${statusCode}`)) return [`status ${statusCode}`];
-  const code = `${headers instanceof Headers ? headers.get('sb-error-code') : given}`;
-  return DATABASE_CODE.test(code) || SERVICE_CODE.test(code) ? [`the error code ${code}`] : [];
+  // The Edge Function is not deployed; see https://supabase.com/docs/guides/functions/error-codes.
+  const inHeader = headers instanceof Headers ? headers.get('sb-error-code') : null;
+  if (inHeader === 'NOT_FOUND' || inHeader === 'NOT_FOUND_FUNCTION_BLOB') return [`the error code ${inHeader}`];
+  return DATABASE_CODE.test(`${code}`) || SERVICE_CODE.test(`${code}`) ? [`the error code ${code}`] : [];
 }
