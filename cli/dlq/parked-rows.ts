@@ -2,8 +2,6 @@
 
 import { eventTimeOf } from '../../lambda/core/inbox/dedup-window.ts';
 import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
-import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
-import { isOnHold, stateOf } from '../../lambda/core/inbox/row-state.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { type DeadLetter, type DlqName, isFromInbox, isHeld } from '../../lambda/keep/dead-letter.ts';
 import type {
@@ -109,8 +107,7 @@ async function* rowsOf(
 
 function toRow(deadLetter: DeadLetter, details: ParkedDetails, now: EpochMs): ParkedMessage {
   const { identity, types, message } = deadLetter;
-  const { row, error, openCalls } = details;
-  const parkReason = deadLetter.kind === 'outbox' ? currentReason(deadLetter.reason, row) : deadLetter.reason;
+  const { row, reason: parkReason, error, openCalls } = details;
   const common = {
     key: identity,
     messageId: identity,
@@ -122,7 +119,7 @@ function toRow(deadLetter: DeadLetter, details: ParkedDetails, now: EpochMs): Pa
     lastError: error ?? null,
     openCalls,
     parkReason,
-    parking: parkingOf(deadLetter, details, now, parkReason),
+    parking: parkingOf(deadLetter, details, now),
     payload: 'none',
   } as const;
   if (deadLetter.kind === 'unreadable') {
@@ -152,11 +149,3 @@ function toRow(deadLetter: DeadLetter, details: ParkedDetails, now: EpochMs): Pa
 }
 
 const isoOf = (at: EpochMs | undefined): string => (at === undefined ? '' : toIso(at));
-
-/** The console discards all messages of one reason by their IDs, so it must show the reason that the row has now. */
-function currentReason(reason: string, row: InboxRow | undefined): string {
-  if (row === undefined || reason === 'body-gone') return reason;
-  const state = stateOf(row);
-  if (isOnHold(state)) return 'operator';
-  return (state === 'parked' ? row.parkedAs : undefined) ?? reason;
-}

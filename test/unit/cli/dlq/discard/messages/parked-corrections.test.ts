@@ -179,6 +179,15 @@ it("the console lists a message under its row's reason, even if only an older de
   expect((await call('parked-messages?queue=outbox')).messages).toMatchObject([{ parkReason: 'permanent' }]);
 });
 
+it("dlq show gives the advice for the row's reason too, as the console does", async () => {
+  const { run, queues, urls } = await aParkedCorrection();
+  queues.delete(urls.outboxDlq, queues.messages(urls.outboxDlq)[1]?.id ?? '');
+
+  const { printed } = await run('dlq show ledger#a1#1');
+
+  expect(printed.join('\n')).toMatch(/reason +operator\n.*currentReason +permanent\n.*parked\.md#permanent/s);
+});
+
 it('a discard of the wrong message also stops its queued redrive, once a replay has corrected it', async () => {
   const m = await aParkedReceipt();
   const { body, attributes } = m.queues.messages(m.urls.outboxDlq)[0] ?? expect.fail();
