@@ -4,13 +4,15 @@
  */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { expectText, launchBrowser } from '../../support/console/browser.ts';
+import { expectText, launchBrowser, newPage } from '../../support/console/browser.ts';
 import { atTerminal, CASES, runCase, type Shop } from '../../support/docs/parked-cases.ts';
 import { openMailer } from './open-mailer.ts';
 
 let browser: Browser;
+let page: Page;
 beforeAll(async () => {
   browser = await launchBrowser();
+  page = await newPage(browser);
 });
 afterAll(() => browser?.close());
 
@@ -20,25 +22,23 @@ const BOXES: Record<string, string> = {
   '--process-unconfirmed': 'processUnconfirmed',
 };
 
-const buttonsOf = (page: Page, verb: string) => page.locator('button', { hasText: new RegExp(`^${verb}( message)?$`) });
+const buttonsOf = (verb: string) => page.locator('button', { hasText: new RegExp(`^${verb}( message)?$`) });
 
-const pages = new WeakMap<Shop, Page>();
+let shownShop: Shop | undefined;
 
-/** Opens Parked. A case keeps its page, because a new one takes much longer than a view. */
-async function openParked(shop: Shop): Promise<Page> {
-  const page = pages.get(shop) ?? (await openMailer(browser, shop, 'parked'));
-  if (pages.has(shop)) {
+/** All cases share one page, and each loads the console once. */
+async function openParked(shop: Shop): Promise<void> {
+  if (shownShop === shop) {
     await page.evaluate("location.hash = '#/events'");
     await page.locator('h1', { hasText: 'Events' }).waitFor();
     await page.evaluate("location.hash = '#/parked'");
-  }
-  pages.set(shop, page);
+  } else await openMailer(page, shop, 'parked');
+  shownShop = shop;
   await page.locator('article').first().waitFor();
-  return page;
 }
 
 /** Goes from Parked to the event's page. @returns false for an unreadable dead letter, which has none. */
-async function openEvent(page: Page, id: string): Promise<boolean> {
+async function openEvent(id: string): Promise<boolean> {
   const link = page.locator('.primary-cell', { hasText: id }).locator('a');
   if ((await link.count()) === 0) return false;
   await link.first().click();
@@ -56,28 +56,28 @@ async function expectShown(shop: Shop, id: string, section: string): Promise<voi
   const facts = [reason, `How to resolve ${heading}`, lastError?.name, lastError?.message, problem, ...keys];
   // A section may first require a command that the console lacks.
   const [first = ''] = /dlq redrive|inbox clear/.exec(section.split(/^### /m)[0] ?? '') ?? [];
-  const page = await openParked(shop);
+  await openParked(shop);
 
   async function check(): Promise<void> {
     const text = (await page.locator('.card:has(.park-advice)').allInnerTexts()).join(' ').replaceAll(/\s+/g, ' ');
     for (const fact of facts) expect(text).toContain((fact ?? '').replaceAll(/\s+/g, ' '));
-    expect(await buttonsOf(page, 'Discard').count()).toBeGreaterThan(0);
+    expect(await buttonsOf('Discard').count()).toBeGreaterThan(0);
     if (first !== 'dlq redrive')
-      expect([await buttonsOf(page, 'Redrive').count(), text]).toEqual([0, expect.stringContaining('npx oncehook')]);
+      expect([await buttonsOf('Redrive').count(), text]).toEqual([0, expect.stringContaining('npx oncehook')]);
   }
 
   await check();
-  if (!(await openEvent(page, id))) return;
+  if (!(await openEvent(id))) return;
   await check();
-  expect(await buttonsOf(page, 'Redrive').count()).toBe(first === 'dlq redrive' ? 1 : 0);
+  expect(await buttonsOf('Redrive').count()).toBe(first === 'dlq redrive' ? 1 : 0);
 }
 
 async function act(shop: Shop, words: readonly string[]): Promise<void> {
   const verb = words[1] === 'redrive' ? 'Redrive' : 'Discard';
-  const page = await openParked(shop);
-  if (words.includes('--id')) await openEvent(page, words[words.indexOf('--id') + 1] ?? '');
+  await openParked(shop);
+  if (words.includes('--id')) await openEvent(words[words.indexOf('--id') + 1] ?? '');
   const dialog = page.locator('dialog');
-  await buttonsOf(page, verb).first().click();
+  await buttonsOf(verb).first().click();
   if (verb === 'Discard') await dialog.getByLabel('Reason').fill(words.at(-1) ?? '');
   for (const word of words) if (word in BOXES) await dialog.locator(`[name=${BOXES[word]}]`).check();
   await dialog.locator('[type=submit]').click();

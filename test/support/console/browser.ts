@@ -24,22 +24,33 @@ export function launchBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath, args });
 }
 
-/** Opens a page for the current test, which fails on any uncaught error or CSP violation. */
-export async function openPage(browser: Browser, url: string): Promise<Page> {
+/** Opens a blank page. Tests can share one, because a new page starts a process of Chromium. */
+export async function newPage(browser: Browser): Promise<Page> {
   const page = await browser.newPage({
     locale: 'en-US',
     timezoneId: 'Asia/Tokyo',
     reducedMotion: 'reduce',
     permissions: ['clipboard-read', 'clipboard-write'],
   });
-  const errors: string[] = [];
   page.setDefaultTimeout(TIMEOUT_MS);
+  return page;
+}
+
+/**
+ * Opens a page for the current test, which fails on any uncaught error or CSP violation.
+ *
+ * @param within A browser, or a page that outlives the test.
+ */
+export async function openPage(within: Browser | Page, url: string): Promise<Page> {
+  const page = 'newPage' in within ? await newPage(within) : within;
+  const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => {
     if (/Content Security Policy|Trusted/.test(message.text())) errors.push(message.text());
   });
   onTestFinished(async () => {
-    await page.close();
+    if (page === within) page.removeAllListeners('pageerror').removeAllListeners('console');
+    else await page.close();
     expect(errors).toEqual([]);
   });
   await page.goto(url);
