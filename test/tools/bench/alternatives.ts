@@ -111,7 +111,7 @@ row('history off, whole cold start: CPU time', '', (name) =>
   name === 'bare' ? `1 (${cold.values['bare start'].toFixed(0)} ms)` : formatRatio(cold.ratios[`${name} start`]),
 );
 for (const [kind, what, budgets] of [
-  ['first', 'first response alone', { byDefault: '≤ 1.15', oncehook: '≤ 0.9', withEffects: '' }],
+  ['first', 'first response alone', { byDefault: '≤ 1', oncehook: '≤ 0.9', withEffects: '' }],
   ['start', 'whole cold start', { byDefault: '≤ 1.3', oncehook: '≤ 1.22', withEffects: '' }],
 ] as const) {
   for (const [name, setting] of [

@@ -5,7 +5,7 @@ it.each(['$.id', 'delivery'] as const)(
   'links a batch with an unusable entry to its section, with id: %s',
   async (id) => {
     const shop = await aParkingShop();
-    await shop.deploy({ provider: provider({ id, batch: '$', eventTime: undefined }) });
+    await shop.deploy({ provider: provider({ id, batch: '$', eventTime: undefined as never }) });
     await shop.post(JSON.stringify([{ id: 'e1', kind: 'paid' }]));
     const [{ eventId }] = await shop.json('dlq list');
 
