@@ -9,7 +9,7 @@ import { runConsole } from '../../support/console/console-process.ts';
 import { seedModules } from '../../support/packages/seed-modules.ts';
 import { projectEnvironment } from '../../support/packages/shell.ts';
 import { type DeployTarget, startEmulator } from './deploy-target.ts';
-import { deployedApp } from './deployed-app.ts';
+import { deployedApp, POLLING } from './deployed-app.ts';
 import { addShop, moveToRoot } from './operated-shop.ts';
 import { describeOperatorCommands } from './operator-commands.ts';
 import { addPublishing, publishEvents, runReader } from './publishing.ts';
@@ -102,6 +102,20 @@ describe('the app of this repository', () => {
     expect(report).toMatch(/^ok +queued event: .* consumer$.*^ok +large body: .* history.*^ok +cleanup/ms);
     expect(report).not.toMatch(/firing:.*(Errors|Failed|Parked|Dlq)/);
     expect(report).toContain('would notify nobody');
+  });
+
+  it("empties an old discard with the worker's own role", async () => {
+    const cli = (args: string) => app.succeed(`npx oncehook ${args} --stack Oncehook-dev`);
+    await app.send('stripe', 'invoice.paid', '--id evt_old --set data.object.amount_paid=-1');
+    await expect.poll(() => cli('dlq list'), POLLING).toContain('evt_old');
+    await cli('dlq discard --id evt_old --reason test --yes');
+    expect(await cli('inbox list')).toContain('evt_old');
+
+    const outputs = ['FunctionNames', 'InboxTableName', 'HistoryTableName'].map(app.output);
+    await app.python('clean-up-later.py', `${outputs.join(' ')} stripe#evt_old`);
+
+    expect(await cli('inbox show stripe evt_old')).toContain('its text and any steps were removed');
+    expect(await cli('inbox list')).not.toContain('evt_old');
   });
 
   it('fails the self-test after it is deliberately damaged, with the cause of each failure', async () => {
