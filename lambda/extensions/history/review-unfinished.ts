@@ -1,7 +1,7 @@
 /**
  * Keeps the steps and errors of an inbox row from outlasting its event's record, through which an erasure finds them.
  *
- * - An event's retention starts when its messages have ended, and lasts at least 30 days after the discard of one.
+ * - An event's retention starts when it and its messages have ended, and lasts at least 30 days after the discard of one.
  * - A discarded row loses its steps and its error's text when the discard is 30 days old and that retention has ended.
  *   Until then, an operator can undo the discard or send the message again, and needs to know which calls have acted.
  *
@@ -14,7 +14,7 @@
 
 import { mapConcurrently } from '../../core/chunks.ts';
 import { eventOfMessage, OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
-import type { InboxRow } from '../../core/inbox/inbox-row.ts';
+import { hasFailureData, type InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { Clock, Invocation } from '../../core/ports.ts';
 import {
   between,
@@ -32,7 +32,7 @@ import { type HistoryRecord, hasExpired, TOMBSTONE_DAYS, withExpiry } from './re
 
 export interface ReviewDeps {
   readonly table: Pick<HistoryTable, 'read' | 'save'>;
-  /** The keys of the inbox rows of unfinished messages, and of all parked or discarded work, a page at a time. */
+  /** The keys of the inbox rows of waiting, failed, parked or discarded work, a page at a time. */
   readonly listUnfinished: () => AsyncIterable<readonly string[]>;
   readonly readRow: (key: string) => Promise<InboxRow | undefined>;
   /** Removes the steps and the error's text, and takes the row off that list. */
@@ -51,10 +51,6 @@ const MARGIN = hours(24);
 const ROWS_AT_ONCE = 40;
 const TIME_FOR_A_PAGE = seconds(5);
 
-/** An erasure leaves nothing to find on a discarded row. */
-const hasData = ({ lastError, steps }: InboxRow): boolean =>
-  (lastError !== undefined && lastError.kind !== 'erased') || Object.keys(steps).length > 0;
-
 /** The end of the record's retention, if that starts at `from`. */
 const retentionEnd = (record: HistoryRecord, from: number): EpochMs =>
   epochMs((withExpiry(record, epochMs(from)).expiresAt ?? 0) * 1000);
@@ -62,10 +58,9 @@ const retentionEnd = (record: HistoryRecord, from: number): EpochMs =>
 /** A save that loses to another writer is repeated by the next pass. */
 async function review({ table, readRow, forget, lacksHistory }: ReviewDeps, key: string, now: EpochMs): Promise<void> {
   const row = await readRow(key);
-  const isMessage = row?.source === OUTBOX_SOURCE;
-  const discard = row?.discard?.isCurrent === true ? row.discard : undefined;
-  // The record of a parked event does not expire.
-  if (row === undefined || (!isMessage && discard === undefined)) return;
+  if (row === undefined) return;
+  const isMessage = row.source === OUTBOX_SOURCE;
+  const discard = row.discard?.isCurrent === true ? row.discard : undefined;
   const eventKey = isMessage ? eventOfMessage(row.messageId ?? row.eventId) : key;
   if (lacksHistory(eventKey)) return;
   const record = eventKey === '' ? undefined : await table.read(eventKey);
@@ -76,30 +71,31 @@ async function review({ table, readRow, forget, lacksHistory }: ReviewDeps, key:
     if (record?.expiresAt !== undefined && record.expiresAt < toEpochSeconds(plus(end, enough)))
       await table.save({ ...record, expiresAt: toEpochSeconds(plus(end, MARGIN)) });
   }
-  if (discard === undefined) return record && keepPast(retentionEnd(record, now), PASS_EVERY);
+  // A row can stay parked after its work has ended. For example, only history records the discard of a whole batch.
+  const isWaiting = isMessage || row.status !== 'parked' || record?.state === 'parked';
+  if (discard === undefined) return record && isWaiting ? keepPast(retentionEnd(record, now), PASS_EVERY) : undefined;
 
   const startedAt = Math.max(record?.changedAt ?? record?.receivedAt ?? 0, record?.discarded?.at ?? 0);
   const end = epochMs(Math.max(plus(discard.at, days(TOMBSTONE_DAYS)), record ? retentionEnd(record, startedAt) : 0));
-  if (now < end) return hasData(row) ? keepPast(end, MARGIN) : undefined;
+  if (now < end) return hasFailureData(row) ? keepPast(end, MARGIN) : undefined;
   // Another message of the event may have extended its retention.
   if (record === undefined || hasExpired(record, plus(now, MARGIN))) await forget(row);
 }
 
 /** Returns a step of the cleanup. It throws the first error of a row, but only after the others have had their turn. */
 export function createReviewUnfinished(deps: ReviewDeps): (invocation: Invocation) => Promise<void> {
-  const { listUnfinished, clock } = deps;
   let passedAt: EpochMs | undefined;
   /** A pass that has run out of time continues in the next cleanup. */
   let pages: AsyncIterator<readonly string[]> | undefined;
   return async ({ endsAt }) => {
-    const now = clock.now();
+    const now = deps.clock.now();
     if (pages === undefined) {
       if (passedAt !== undefined && between(passedAt, now) < PASS_EVERY) return;
-      [passedAt, pages] = [now, listUnfinished()[Symbol.asyncIterator]()];
+      [passedAt, pages] = [now, deps.listUnfinished()[Symbol.asyncIterator]()];
     }
     const errors: unknown[] = [];
     const visit = (key: string) => review(deps, key, now).catch((error) => errors.push(error));
-    while (pages !== undefined && between(clock.now(), endsAt) >= TIME_FOR_A_PAGE) {
+    while (pages !== undefined && between(deps.clock.now(), endsAt) >= TIME_FOR_A_PAGE) {
       const page = await pages.next();
       if (page.done === true) pages = undefined;
       else await mapConcurrently(page.value, ROWS_AT_ONCE, visit);

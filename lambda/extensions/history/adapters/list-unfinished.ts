@@ -2,11 +2,10 @@ import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { queryAttention } from '../../../adapters/dynamodb/query-items.ts';
 import type { WireItem } from '../../../adapters/dynamodb/wire-item.ts';
 import { ATTENTION_SHARDS } from '../../../contract.ts';
-import { OUTBOX_SOURCE } from '../../../core/inbox/inbox-key.ts';
 
 const PAGE_KEYS = 500;
 
-/** Lists the inbox keys of the messages and the parked or discarded events in the attention index, a page at a time. */
+/** Lists the inbox keys of the events and messages in the attention index, a page at a time. */
 export async function* listUnfinished(
   client: Pick<DynamoDBClient, 'send'>,
   table: string,
@@ -16,9 +15,7 @@ export async function* listUnfinished(
       let from: WireItem | undefined;
       do {
         const { items, next } = await queryAttention(client, table, `${status}#${shard}`, PAGE_KEYS, from);
-        yield items
-          .flatMap(({ id }) => id?.S ?? [])
-          .filter((key) => status === 'parked' || key.startsWith(OUTBOX_SOURCE));
+        yield items.flatMap(({ id }) => id?.S ?? []);
         from = next;
       } while (from !== undefined);
     }

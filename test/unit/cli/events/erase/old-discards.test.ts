@@ -57,6 +57,55 @@ it('a message of an untagged event is erased by value after 20 parked days, with
   expect([(await h.run(erase(`--payload-value ${ANN}`))).code, await h.placesOf(STREET)]).toEqual([0, []]);
 });
 
+it("clearing a discard removes its error's text, and the resend still applies", async () => {
+  const h = await discarded('paid');
+  await h.run('inbox clear ledger e1 --reason undo --yes');
+  await h.wait(32, 4);
+
+  expect([(await h.run(erase('--tag cus_ann'))).code, await h.placesOf(STREET)]).toEqual([0, []]);
+  await resend(h);
+  expect(await h.balances()).toEqual({ e1: 1 });
+});
+
+it('a failed event that its provider has stopped retrying is erased after 40 days', async () => {
+  const h = await anAddressee({ onFailure: 'ask-provider' });
+  h.code.down = ['paid'];
+  await resend(h);
+  await h.wait(40, 4);
+
+  expect([(await h.run(erase('--tag cus_ann'))).code, await h.placesOf(STREET)]).toEqual([0, []]);
+});
+
+describe.each([
+  ['paid', 0],
+  ['paid', 40],
+  ['receipt', 0],
+] as const)('an event that is erased while parked at the stage %s, and discarded %i days later,', (stage, days) => {
+  async function erasedAndDiscarded() {
+    const h = await anAddressee();
+    await h.park(stage);
+    await h.run(erase('ledger e1', ''));
+    await h.wait(days, 4);
+    await h.discard(stage);
+    return h;
+  }
+
+  it('is found by its tag', async () => {
+    const h = await erasedAndDiscarded();
+
+    expect([(await h.run(erase('--tag cus_ann'))).code, await h.placesOf(STREET)]).toEqual([0, []]);
+  });
+
+  it('is named by an erasure by value, until it is erased by its ID', async () => {
+    const h = await erasedAndDiscarded();
+    const byValue = () => h.run(erase(`--payload-value ${ANN}`));
+
+    expect(await byValue()).toMatchObject({ code: 2, notes: expect.stringContaining('Could not search ledger e1') });
+    await h.run(erase('ledger e1'));
+    expect([(await byValue()).code, await h.placesOf(STREET)]).toEqual([0, []]);
+  });
+});
+
 describe.each(['paid', 'receipt'] as const)('the discard at the stage %s', (stage) => {
   it('keeps its steps and its payload for 30 days', async () => {
     const h = await discarded(stage);
@@ -167,4 +216,15 @@ it("both releases' cleanups, in turn, leave a parked message that is mailed once
   await h.on(loadBundle('runtime')).pass(MINUTES);
 
   expect([h.code.calls, await h.placesOf(STREET)]).toEqual([['contact', 'contact', 'render', 'mail'], []]);
+});
+
+it('a failed event whose record an earlier release let expire is erased by its ID', async () => {
+  const h = await anAddressee({ onFailure: 'ask-provider' });
+  h.code.down = ['paid'];
+  await resend(h);
+  h.deployWorker(loadBundle('runtime').createWorkFunction);
+  await h.wait(40, 4);
+  expect(await h.placesOf(STREET)).toEqual([TABLES.inbox]);
+
+  expect([(await h.run(erase('ledger e1'))).code, await h.placesOf(STREET)]).toEqual([0, []]);
 });
