@@ -24,7 +24,7 @@ export class FakeCarrier {
     const { pathname, searchParams } = new URL(request.url);
     if (request.method === 'POST') {
       const booking = (await request.json()) as Booking;
-      if (booking.address.city === 'Nowhere') return new Response(null, { status: 422 });
+      if (booking.address.zip === '00000') return new Response(null, { status: 422 });
       return Response.json(this.#view(this.#book(booking)));
     }
     if (pathname === '/shipments') {

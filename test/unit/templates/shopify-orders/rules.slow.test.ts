@@ -58,6 +58,9 @@ const ORDER_RULES: Rules = [
   ],
   ['the exception for closed parts', 'an order that staff', 'order-state', "'CLOSED', ", ''],
   ['the wait for a hold', 'an order waits for its routing', 'shipping', "status !== 'OPEN'", 'false'],
+  ['the end of the wait for a hold', 'a long hold', 'shipping', 'hours(23)', 'Infinity'],
+  ['the time in that reason', 'a long hold', 'shipping', /\$\{order.updatedAt\}/, ''],
+  ['the stop after a cancelled fulfillment', 'staff who ship by hand', 'shipping', "status === 'CANCELLED'", 'false'],
   ['the wait for routing', 'an order waits for its routing', 'shipping', 'hours(1)', '0'],
   ['the end of that wait', 'an order of which Shopify assigns', 'shipping', 'hours(1)', 'Infinity'],
   ["the version of a part's lines", 'an item that is added between', 'shopify-api', /requireVersion\(part.*/, ''],
@@ -139,8 +142,8 @@ const PARCEL_RULES: Rules = [
     "the shipment's address",
     'after a lost response, an address',
     'shipping',
-    ', shippingAddress: shipment.address',
-    '',
+    'shipment.recipient',
+    'order.shippingAddress',
   ],
   [
     "the shipment's lines",
@@ -149,7 +152,7 @@ const PARCEL_RULES: Rules = [
     'shipment.lines',
     "(await import('./order-state.ts')).soldIn(order)",
   ],
-  ['the cancellation since the booking', 'after a lost response, a cancel', 'shipping', 'cancelledAt: null, ', ''],
+  ['the cancellation since the booking', 'after a lost response, a cancel', 'shipping', ', cancelledAt: null', ''],
   ['the refund since the booking', 'after a lost response, a full', 'parcel', '!isUnwanted && ', ''],
   ['the single marking', 'staff who cancel', 'parcel', 'if (!tracking)', 'if (true)'],
   ['the comparison with the parcel', 'an order that staff fulfill', 'fulfillment', 'return false;', '{}'],
@@ -213,6 +216,17 @@ it('names the carrier only in carrier.ts', () => {
   const knowing = program.filter(([, code]) => /CARRIER_URL|secret\('carrier'\)|\/shipments/.test(code));
 
   expect(knowing.map(([path]) => path)).toEqual(['lambda/carrier.ts']);
+});
+
+it('reports only a real change of an address of which the carrier takes two fields', { timeout: 120_000 }, async () => {
+  const narrow: Edit = [
+    'carrier',
+    'Recipient => address;',
+    'Recipient => ({ street: address.address1, zip: address.zip });',
+  ];
+
+  expect(await runTests('orders', '^a booking whose response', narrow)).toMatch(/# pass 2\n# fail 0/);
+  expect(await runTests('parcel', '^after a lost response, an address', narrow)).toMatch(/# pass 1\n# fail 0/);
 });
 
 it('subscribes in its README to the topics that it handles, in the version that it queries', () => {
