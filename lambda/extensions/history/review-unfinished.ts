@@ -77,7 +77,8 @@ async function review({ table, readRow, forget, lacksHistory }: ReviewDeps, key:
 
   const startedAt = Math.max(record?.changedAt ?? record?.receivedAt ?? 0, record?.discarded?.at ?? 0);
   const end = epochMs(Math.max(plus(discard.at, days(TOMBSTONE_DAYS)), record ? retentionEnd(record, startedAt) : 0));
-  if (now < end) return hasFailureData(row) ? keepPast(end, MARGIN) : undefined;
+  const isErased = record?.erased !== undefined && !hasFailureData(row);
+  if (now < end) return isErased ? undefined : keepPast(end, MARGIN);
   // Another message of the event may have extended its retention.
   if (record === undefined || hasExpired(record, plus(now, MARGIN))) await forget(row);
 }

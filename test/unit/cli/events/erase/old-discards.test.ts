@@ -228,3 +228,40 @@ it('a failed event whose record an earlier release let expire is erased by its I
 
   expect([(await h.run(erase('ledger e1'))).code, await h.placesOf(STREET)]).toEqual([0, []]);
 });
+
+it('keeps the payload for 30 days after the discard of a message that has had no attempt', async () => {
+  const h = await anAddressee({}, 14);
+  await h.current.deliver('ledger', PAID).then(h.dispatch);
+  await h.run('events park --messages ledger e1 --reason wrong --yes');
+  await h.discard('receipt');
+
+  await h.wait(29);
+
+  expect(await h.json('events list --tag cus_ann')).toMatchObject([{ payload: 'stored' }]);
+});
+
+describe('`inbox clear` removes the text of an error that no record would find later', () => {
+  const clear = (h: Shop) => h.run('inbox clear ledger e1 --reason again --yes');
+
+  it('from a failed event that its provider does not retry', async () => {
+    const h = await anAddressee({ onFailure: 'ask-provider' });
+    h.code.down = ['paid'];
+    await h.current.deliver('ledger', PAID);
+
+    await clear(h).then(() => h.wait(32));
+
+    expect(await h.placesOf(STREET)).toEqual([]);
+  });
+
+  it('from the note of an unconfirmed call, which still stops a resend', async () => {
+    const h = await discarded('paid');
+    const { row } = (await h.services.inbox.read('ledger#e1')) ?? expect.fail();
+    await h.services.inbox.noteUnconfirmed(row, { error: { name: 'Error', message: `401 for ${STREET}` }, steps: [] });
+
+    await clear(h).then(() => h.wait(32));
+    expect(await h.placesOf(STREET)).toEqual([]);
+
+    await resend(h);
+    expect([h.code.calls, await h.json('dlq list')]).toMatchObject([['contact'], [{ reason: 'unconfirmed' }]]);
+  });
+});
