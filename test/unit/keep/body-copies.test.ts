@@ -22,7 +22,7 @@ it.each([
   expect([code, [...k.kept.keys()]]).toEqual([0, []]);
 });
 
-it("a move of the objects to a new bucket recovers an event and its large body after a rollback", async () => {
+it('a move of the objects to a new bucket recovers an event and its large body after a rollback', async () => {
   const k = await aKeeper({ isOff: true });
   await k.deliver('e1', 'broken', LARGE).then(() => k.passDays(31));
   const old = new Map(k.kept);

@@ -23,7 +23,7 @@ describe.each([
   ['replay --source ledger --release bad --reason test', 2, 2],
   ['replay recorded --reason test', 0, 1],
   ['backfill', 0, 0],
-  ['erase --tag cus_7 --reason test', 0, 2],
+  ['erase --tag cus_7 --reason test', 2, 2],
   ['erase --tag cus_7 --reason test --complete', 2, 2],
 ])('events %s', (command, codeIfBehind, selected) => {
   const line = `events ${command} --yes --json`;
