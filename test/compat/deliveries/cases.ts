@@ -212,3 +212,9 @@ export const CASES: Readonly<Record<string, Case>> = {
   'zoom recording': recording({ uuid: 'u1' }),
   'zoom session recording': recording({ session_id: 's1' }),
 };
+
+/**
+ * Cases whose providers send identical bytes for different changes, so every delivery is deliberately treated as a new
+ * event.
+ */
+export const NEVER_DUPLICATES: readonly string[] = ['dropbox', 'microsoftGraph without an ID', 'plaid'];

@@ -4,7 +4,7 @@ import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import * as api from '../../../lambda/oncehook.ts';
 import { factories } from '../../support/providers/factories.ts';
 import { createReceiver, EVENTS } from '../../support/receiver.ts';
-import { CASES } from './cases.ts';
+import { CASES, NEVER_DUPLICATES } from './cases.ts';
 import { definitionOf, presetOf, REDELIVERY_MS, readDeliveries, type StoredState } from './recording.ts';
 
 const recordings = [...readDeliveries()].flatMap(([shape, deliveries]) =>
@@ -22,11 +22,6 @@ const recordings = [...readDeliveries()].flatMap(([shape, deliveries]) =>
 );
 type Subject = (typeof recordings)[number];
 
-/**
- * Cases whose providers send identical bytes for different changes, so every delivery is deliberately treated as a new
- * event.
- */
-const NEVER_DUPLICATES = ['dropbox', 'microsoftGraph without an ID', 'plaid'];
 /** A case in which rules 1 and 2 dropped one entry of the delivery. A redelivery now recovers that entry. */
 const PARTLY_DROPPED = 'meta change behind a dropped message';
 /** A case in which rules 1 and 2 treated all entries of the delivery as one event. */
