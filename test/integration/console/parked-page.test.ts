@@ -5,7 +5,9 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { expectText, launchBrowser, newPage } from '../../support/console/browser.ts';
-import { atTerminal, CASES, runCase, type Shop } from '../../support/docs/parked-cases.ts';
+import type { Shop } from '../../support/docs/parked-cases/case.ts';
+import { CASES } from '../../support/docs/parked-cases/cases.ts';
+import { atTerminal, runCase } from '../../support/docs/parked-cases/run-case.ts';
 import { openMailer } from './open-mailer.ts';
 
 let browser: Browser;

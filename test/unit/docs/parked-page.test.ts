@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { PARKED_PAGE } from '../../../cli/records/park-section.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
 import { root, textOf } from '../../support/docs/pages.ts';
-import { atTerminal, CASES, runCase } from '../../support/docs/parked-cases.ts';
+import { CASES } from '../../support/docs/parked-cases/cases.ts';
+import { atTerminal, runCase } from '../../support/docs/parked-cases/run-case.ts';
 import { mail } from '../../support/history/a-mailer.ts';
 import { aParkingShop } from '../../support/history/a-parking-shop.ts';
 
