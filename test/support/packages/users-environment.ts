@@ -18,7 +18,7 @@ export const usesNewestPackages: boolean = process.env['NEWEST_PACKAGES'] === '1
  * Hides later releases from npm, so that they cannot fail an unrelated commit. Move the date forward when a project needs
  * a newer version.
  */
-export const releaseCutoff: NodeJS.ProcessEnv = usesNewestPackages ? {} : { npm_config_before: '2027-01-08T20:00:00Z' };
+export const releaseCutoff: NodeJS.ProcessEnv = usesNewestPackages ? {} : { npm_config_before: '2027-01-09T05:00:00Z' };
 
 /** A user's environment, with none of this repository's executables in PATH. */
 export const usersEnvironment = {
