@@ -11,8 +11,6 @@ export type OncehookErrorCode =
   | 'MESSAGE_UNREADABLE'
   /** SQS did not accept a message, or its body could not be written to or read from S3. */
   | 'QUEUE_UNAVAILABLE'
-  /** Secrets cannot be read or decoded, or the source has none. */
-  | 'SECRETS_UNAVAILABLE'
   /** DynamoDB throttled the request. */
   | 'STORE_THROTTLED'
   /** The request conflicted with a transaction on the same item. */

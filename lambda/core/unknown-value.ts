@@ -23,3 +23,10 @@ export const valueAt = (data: unknown, path: readonly string[]): unknown =>
     (value, name) => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined),
     data,
   );
+
+/** Like {@link valueAt}, but `*` in the path stands for every member. */
+export function valuesAt(value: unknown, [name, ...rest]: readonly string[]): readonly unknown[] {
+  if (name === undefined) return [value];
+  if (typeof value !== 'object' || value === null) return [];
+  return (name === '*' ? Object.values(value) : [valueAt(value, [name])]).flatMap((inner) => valuesAt(inner, rest));
+}

@@ -5,7 +5,7 @@ import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import { splitTenant } from '../../core/inbox/tenant-keys.ts';
 import { summarise } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
-import { valueAt } from '../../core/unknown-value.ts';
+import { valuesAt } from '../../core/unknown-value.ts';
 
 /** Longest tag in UTF-8 bytes. Its index entry then stays within one write unit. */
 export const MAX_TAG_BYTES = 256;
@@ -45,12 +45,6 @@ function defaultTags({ provider }: Source, { body, headers }: InboundEvent): rea
   if (tagPattern === undefined) return values;
   const pattern = new RegExp(tagPattern);
   return values.flatMap((value) => (typeof value === 'string' ? (pattern.exec(value)?.slice(1) ?? [value]) : [value]));
-}
-
-function valuesAt(value: unknown, [name, ...rest]: readonly string[]): readonly unknown[] {
-  if (name === undefined) return [value];
-  if (typeof value !== 'object' || value === null) return [];
-  return (name === '*' ? Object.values(value) : [valueAt(value, [name])]).flatMap((inner) => valuesAt(inner, rest));
 }
 
 function usable(values: readonly unknown[]): readonly string[] {

@@ -1,4 +1,4 @@
-import { isRecord } from '../../core/unknown-value.ts';
+import { isRecord, valuesAt } from '../../core/unknown-value.ts';
 import { withoutPath } from '../../providers/engine/body-path.ts';
 import type { AnyPreset } from '../../providers/engine/preset.ts';
 
@@ -17,7 +17,7 @@ export function withoutSecrets<Body>(body: Body, provider: AnyPreset | undefined
   if (provider === undefined) return body;
   const { scheme, secretFields = [] } = provider;
   const paths = [...secretFields, ...('field' in scheme && scheme.field !== undefined ? [scheme.field] : [])];
-  const secrets = paths.flatMap((path) => textsAt(body, path));
+  const secrets = paths.flatMap((path) => valuesAt(body, path)).filter((value) => typeof value === 'string');
   const kept = paths.reduce(withoutPath, body);
   // A redacted copy has the type of the body.
   return secrets.length === 0 ? kept : (redact(kept, replacerOf(secrets)) as Body);
@@ -33,12 +33,6 @@ function replacerOf(secrets: readonly string[]): (text: string) => string {
     anywhere
       .reduce((left, secret) => left.replaceAll(secret, 'REDACTED'), text)
       .replace(QUERY_PARAMETER, (whole, name, value) => (all.has(value) ? `${name}REDACTED` : whole));
-}
-
-function textsAt(value: unknown, [name, ...rest]: readonly string[]): readonly string[] {
-  if (name === undefined) return typeof value === 'string' ? [value] : [];
-  if (typeof value !== 'object' || value === null) return [];
-  return (name === '*' ? Object.values(value) : [Reflect.get(value, name)]).flatMap((inner) => textsAt(inner, rest));
 }
 
 function redact(value: unknown, replace: (text: string) => string): unknown {
