@@ -11,6 +11,8 @@ export interface Delivery {
   readonly body: unknown;
   /** The signed text, if it is not the body. */
   readonly signedText?: string | undefined;
+  /** API Gateway's ID of the request. A delivery that the worker reads from the queue has none. */
+  readonly requestId?: string;
 }
 
 /** The public URL of the sources in these tests. */
@@ -28,10 +30,14 @@ export function sourceOf(provider: AnyPreset, type = 'x'): Source {
 }
 
 /** Runs the receiver's `identify` step on a delivery, as if it had been verified. */
-export function identified(source: Source, { headers = {}, body, signedText }: Delivery, receivedAt = T0): Identified {
+export function identified(
+  source: Source,
+  { headers = {}, body, signedText, requestId }: Delivery,
+  receivedAt = T0,
+): Identified {
   const isSent = typeof body === 'string' || body instanceof Uint8Array;
   const bytes = Buffer.from(isSent ? body : JSON.stringify(body));
-  return identify(source, { headers, body: bytes, receivedAt }, bytes, { signedText });
+  return identify(source, { headers, body: bytes, receivedAt, ...(requestId && { requestId }) }, bytes, { signedText });
 }
 
 /** Returns the usable events that `identify` finds in a delivery. */
