@@ -253,6 +253,27 @@ describe('`inbox clear` removes the text of an error that no record would find l
     expect(await h.placesOf(STREET)).toEqual([]);
   });
 
+  it('from a parked event, whose dead letter is then discarded', async () => {
+    const h = await anAddressee();
+    await h.park('paid');
+
+    await clear(h).then(() => h.discard('paid'));
+    await h.wait(36);
+
+    expect(await h.placesOf(STREET)).toEqual([]);
+  });
+
+  it('from a parked message, which is then shown without it', async () => {
+    const h = await anAddressee();
+    await h.park('receipt');
+
+    await h.run('inbox clear ledger#e1#1 --reason again --yes');
+    await h.wait(36);
+
+    expect(await h.placesOf(STREET)).toEqual([]);
+    expect((await h.run('inbox show ledger#e1#1')).printed.join('\n')).toMatch(/last error +Permanent \(no message\)/);
+  });
+
   it('from the note of an unconfirmed call, which still stops a resend', async () => {
     const h = await discarded('paid');
     const { row } = (await h.services.inbox.read('ledger#e1')) ?? expect.fail();
