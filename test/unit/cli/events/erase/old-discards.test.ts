@@ -1,6 +1,7 @@
 /** No data outlasts the history record through which an erasure finds it. */
 import { describe, expect, it } from 'vitest';
 import { hours } from '../../../../../lambda/core/time.ts';
+import type { Handler } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { ANN } from '../../../../support/history/a-buyer.ts';
 import { anAddressee, PAID, STREET } from '../../../../support/history/an-addressee.ts';
@@ -273,16 +274,20 @@ describe('`inbox clear` removes the text of an error that no record would find l
     expect(await h.placesOf(STREET)).toEqual([]);
     expect((await h.run('inbox show ledger#e1#1')).printed.join('\n')).toMatch(/last error +Permanent \(no message\)/);
   });
+});
 
-  it('from the note of an unconfirmed call, which still stops a resend', async () => {
-    const h = await discarded('paid');
-    const { row } = (await h.services.inbox.read('ledger#e1')) ?? expect.fail();
-    await h.services.inbox.noteUnconfirmed(row, { error: { name: 'Error', message: `401 for ${STREET}` }, steps: [] });
+it('a clear keeps the advice on a call that may have acted, which has no data of a customer', async () => {
+  const paid: Handler = async (_event, work) => {
+    await work.step('pay', async () => ({ data: null, error: { statusCode: 500, message: `no ${STREET}` } }));
+  };
+  const h = await anAddressee({ on: { paid } });
+  await resend(h);
 
-    await clear(h).then(() => h.wait(32));
-    expect(await h.placesOf(STREET)).toEqual([]);
+  await h.run('inbox clear ledger e1 --reason again --yes');
+  expect(JSON.stringify(await h.services.inbox.read('ledger#e1'))).not.toContain(STREET);
 
-    await resend(h);
-    expect([h.code.calls, await h.json('dlq list')]).toMatchObject([['contact'], [{ reason: 'unconfirmed' }]]);
-  });
+  await resend(h);
+  expect((await h.services.inbox.read('ledger#e1'))?.lastError?.message).toMatch(
+    /^step pay returned status 500.*#failedcall$/,
+  );
 });
