@@ -3,8 +3,8 @@
  * erases all of them atomically. Each tag has a sparse index of its own.
  */
 
-import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
-import { REMOVE } from '../../../adapters/dynamodb/build-update.ts';
+import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { buildUpdate, type Changes, expression, REMOVE } from '../../../adapters/dynamodb/build-update.ts';
 import type { WireItem } from '../../../adapters/dynamodb/wire-item.ts';
 import { HISTORY } from '../../../contract.ts';
 import { OncehookError } from '../../../core/errors.ts';
@@ -43,11 +43,8 @@ const METADATA = [
 /** Request parameters that read the named attributes only. */
 const projectionOf = (names: readonly string[]) => ({
   ProjectionExpression: names.map((name) => `#${name}`).join(', '),
-  ExpressionAttributeNames: placeholdersOf(names),
+  ExpressionAttributeNames: Object.fromEntries(names.map((name) => [`#${name}`, name])),
 });
-
-const placeholdersOf = (names: readonly string[]): Record<string, string> =>
-  Object.fromEntries(names.map((name) => [`#${name}`, name]));
 
 /** Request parameters that read a record without its payload. */
 export const metadataOnly = (): ReturnType<typeof projectionOf> => projectionOf(METADATA);
@@ -77,41 +74,28 @@ export function buildSave(
   const { key, revision, expiresAt, tagHashes, bodyId } = record;
   const tags = tagHashes ?? record.tags;
   const { partition, position } = indexKeysOf(timelineOf(record), key, record.receivedAt, record.itemIndex);
-  const attributes: Readonly<Record<string, AttributeValue | typeof REMOVE>> = {
-    revision: { N: String(revision + 1) },
+  const set: Changes = {
+    revision: revision + 1,
     record: encodeRecord(record),
-    [HISTORY.timeIndex]: record.isMoved === true ? REMOVE : { S: partition },
-    [HISTORY.indexSortKey]: { S: position },
-    [HISTORY.ttlAttribute]: expiresAt === undefined ? REMOVE : { N: String(expiresAt) },
-    [HISTORY.bodyIndex]: stringValue(bodyId),
-    ...Object.fromEntries(HISTORY.tagIndexes.map((name, n) => [name, stringValue(tags[n])])),
+    [HISTORY.timeIndex]: record.isMoved === true ? REMOVE : partition,
+    [HISTORY.indexSortKey]: position,
+    [HISTORY.ttlAttribute]: expiresAt ?? REMOVE,
+    [HISTORY.bodyIndex]: bodyId ?? REMOVE,
+    ...Object.fromEntries(HISTORY.tagIndexes.map((name, n) => [name, tags[n] ?? REMOVE])),
     ...(payload === 'erase' && { envelope: REMOVE, payload: REMOVE }),
     ...((payload === 'erase' || payload?.replacesExpired === true) &&
       Object.fromEntries(EFFECTS_ATTRIBUTES.map((name) => [name, REMOVE]))),
     ...(typeof payload === 'object' && {
-      envelope: { S: encodeWithoutBody(payload.envelope) },
-      payload: payload.gzipped === undefined ? REMOVE : { B: payload.gzipped },
+      envelope: encodeWithoutBody(payload.envelope),
+      payload: payload.gzipped ?? REMOVE,
     }),
-    ...Object.fromEntries([...slots].map(([slot, B]) => [slotAttribute(slot), B === undefined ? REMOVE : { B }])),
+    ...Object.fromEntries([...slots].map(([slot, bytes]) => [slotAttribute(slot), bytes ?? REMOVE])),
   };
-  const sets: string[] = [];
-  const removes: string[] = [];
-  const values: WireItem = revision === 0 ? {} : { ':seen': { N: String(revision) } };
-  for (const [name, value] of Object.entries(attributes)) {
-    if (value === REMOVE) removes.push(`#${name}`);
-    else {
-      sets.push(`#${name} = :${name}`);
-      values[`:${name}`] = value;
-    }
-  }
-  return {
-    TableName: table,
-    Key: { id: { S: key } },
-    UpdateExpression: `SET ${sets.join(', ')}${removes.length === 0 ? '' : ` REMOVE ${removes.join(', ')}`}`,
-    ConditionExpression: revision === 0 ? 'attribute_not_exists(#revision)' : '#revision = :seen',
-    ExpressionAttributeNames: placeholdersOf(Object.keys(attributes)),
-    ExpressionAttributeValues: values,
-  };
+  const condition =
+    revision === 0
+      ? expression('attribute_not_exists(#revision)')
+      : expression('#revision = :seen', { ':seen': revision });
+  return buildUpdate(table, key, { set, condition });
 }
 
 /**
@@ -123,16 +107,14 @@ export function buildReplace(table: string, expected: HistoryRecord, record: His
   return {
     ...save,
     ConditionExpression: `${save.ConditionExpression} AND #record = :expected`,
-    ExpressionAttributeValues: { ...save.ExpressionAttributeValues, ':expected': encodeRecord(expected) },
+    ExpressionAttributeValues: { ...save.ExpressionAttributeValues, ':expected': { S: encodeRecord(expected) } },
   };
 }
 
 /** The omitted fields are attributes of their own. */
-function encodeRecord({ key, revision, expiresAt, tags, tagHashes, bodyId, ...fields }: HistoryRecord): AttributeValue {
-  return { S: JSON.stringify({ v: VERSION, ...fields }) };
+function encodeRecord({ key, revision, expiresAt, tags, tagHashes, bodyId, ...fields }: HistoryRecord): string {
+  return JSON.stringify({ v: VERSION, ...fields });
 }
-
-const stringValue = (S: string | undefined): AttributeValue | typeof REMOVE => (S === undefined ? REMOVE : { S });
 
 /** @throws OncehookError `ROW_UNREADABLE` for a version that this code does not know. */
 export function decodeHistoryRecord(item: WireItem): HistoryRecord {
