@@ -2,8 +2,6 @@
  * `events erase` erases an event when it and its messages have ended: first its dead letters, then the inbox rows, and then
  * history. An event is selected through its history record, which is erased last, so the same command finds whatever an
  * interrupted run has left.
- *
- * `--complete` first discards what is unfinished. Without it, nothing is stopped or awaited.
  */
 
 import { eventOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
@@ -14,12 +12,12 @@ import { isStopped } from '../../pause/pause.ts';
 import type { HistoryServices } from '../../records/event-services.ts';
 import type { KnownEvent } from '../../records/event-summary.ts';
 import { keysOf } from '../../records/find-repairs.ts';
-import { runBulk } from '../../toolkit/bulk.ts';
+import { type BulkRun, runBulk } from '../../toolkit/bulk.ts';
 import { confirm } from '../../toolkit/confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../../toolkit/context.ts';
 import { WAS_BEHIND } from '../shared/wait-for-history.ts';
 import type { Erasure, Selected } from './build-selection.ts';
-import { type Discarding, deleteDeadLetters, discardRows } from './discard-unfinished.ts';
+import { type DeadLettersLeft, type Discarding, deleteDeadLetters, discardRows } from './discard-unfinished.ts';
 import {
   eraseEvents,
   eraseInboxData,
@@ -32,119 +30,197 @@ import {
 } from './erase.ts';
 import { eraseCopies, eraseLoose } from './erase-bodies.ts';
 import { searchUnchecked } from './find-unchecked.ts';
-import { keyOf, type Selection, survey, type Unfinished } from './find-unfinished.ts';
+import { keyOf, type Selection, type Survey, survey, type Unfinished } from './find-unfinished.ts';
 import { notePlaces } from './note-places.ts';
 import { createReport, noteIncomplete, previewSelection } from './report.ts';
 import { noteRemnants } from './report-remnants.ts';
 import type { Bodies } from './search-bodies.ts';
 import { findErasedWithData, hasResult, withTheirRepairs } from './select-erasable.ts';
 
+/**
+ * What happens to an event that is unfinished, or has an unfinished message.
+ *
+ * - `discard-first`, with `--complete`: that work is discarded, and the event is then erased.
+ * - `spare-unfinished`: the event stays whole, so that its tag or value can select it again.
+ * - `at-once`: history loses the payload, which may have a secret, and the event still finishes.
+ */
+type Mode = 'discard-first' | 'spare-unfinished' | 'at-once';
+
+/** An erasure removes the tag or value, after which a second run could not find what is left. IDs and other filters can. */
+const isByContent = ({ filter }: Erasure): boolean => (filter.tag ?? filter.payloadValue) !== undefined;
+
+function modeOf(erasure: Erasure): Mode {
+  if (erasure.options.complete === true) return 'discard-first';
+  return isByContent(erasure) ? 'spare-unfinished' : 'at-once';
+}
+
+/** What every phase of one erasure shares. */
+interface Run {
+  readonly services: HistoryServices;
+  readonly erasure: Erasure;
+  readonly selected: Selected;
+  readonly selection: Selection;
+  readonly mode: Mode;
+  readonly context: Context;
+  readonly report: ReturnType<typeof createReport>;
+  readonly unchecked: ReturnType<typeof searchUnchecked>;
+}
+
 export async function eraseSelection(
   services: HistoryServices,
   erasure: Erasure,
-  { all: events, whole, fields, remnants, bodies, matches, seen, gaps: unread, ofTenants, ...found }: Selected,
+  selected: Selected,
   context: Context,
 ): Promise<ExitCode> {
-  const [{ filter, decision, options, isBehind }, { terminal }] = [erasure, context];
-  // An erasure removes the tag or value, after which a second run could not find what is left. IDs and other filters can.
-  const isByContent = (filter.tag ?? filter.payloadValue) !== undefined;
-  // Example: a failing event's payload has a secret. History loses it at once, and the event still finishes.
-  const isAtOnce = !isByContent && options.complete !== true;
+  const selection = selectionOf(selected, erasure);
+  const report = createReport(erasure.options, context.terminal);
+  const unchecked = searchUnchecked(services, selection, erasure.options);
+  const run: Run = { services, erasure, selected, selection, mode: modeOf(erasure), context, report, unchecked };
+
+  const confirmed = await confirmErasure(run);
+  let erased: Erased | undefined;
+  const ended = await runBulk(context, { summary: report.summary }, async (bulk) => {
+    const stopped = await stopUnfinished(run, confirmed, bulk);
+    if (!bulk.interruption.aborted) erased = await eraseEnded(run, confirmed, stopped, bulk);
+    return bulk.interruption.aborted ? 'interrupted' : 'finished';
+  });
+  if (ended !== 'finished' || erased === undefined) return EXIT.unexpected;
+  const hasMissed = await reportMissed(run, erased.after);
+  return erased.isComplete && !hasMissed ? EXIT.done : EXIT.unexpected;
+}
+
+function selectionOf({ all: events, whole, scanned, discardable }: Selected, { options }: Erasure): Selection {
   const erasable = new Set(events.flatMap(keysOf));
-  const expired = found.scanned.map(({ id }) => eventOfMessage(id)).filter((key) => !erasable.has(key));
-  const selection: Selection = {
+  const expired = scanned.map(({ id }) => eventOfMessage(id)).filter((key) => !erasable.has(key));
+  return {
     events,
     keys: new Set([...erasable, ...expired]),
-    discardable: new Set([...found.discardable.flatMap(keysOf), ...(options.complete ? expired : [])]),
+    discardable: new Set([...discardable.flatMap(keysOf), ...(options.complete ? expired : [])]),
     whole,
-    scanned: found.scanned,
+    scanned,
     includesPossiblyApplied: options.possiblyApplied === true,
   };
+}
+
+interface Confirmed {
+  readonly unfinished: Survey['unfinished'];
+  /** The links of the events that the preview left out. They stay, even if they finish during the confirmation. */
+  readonly omitted: ReadonlySet<string>;
+}
+
+/** Shows what will be erased, and asks. @throws UserError if the erasure is unsafe, or the operator declines. */
+async function confirmErasure({ services, erasure, selected, selection, mode, context }: Run): Promise<Confirmed> {
+  const [{ options }, { all, bodies, fields }, { terminal }] = [erasure, selected, context];
   const before = await survey(services, selection);
-  const unsure = before.unfinished.find(({ obstacle }) => obstacle === 'possibly-applied');
+  const { unfinished } = before;
+  const unsure = unfinished.find(({ obstacle }) => obstacle === 'possibly-applied');
   if (unsure !== undefined) {
     throw new UserError(
       `The PostgreSQL transaction of ${printable(unsure.messageId ?? unsure.key)} may have committed, and discarding would lose its messages. ` +
         'Let it finish, or add --possibly-applied. Nothing was changed.',
     );
   }
-  // Without a discard, what is unfinished now is left, even if it finishes during the confirmation.
-  const mayOmit = isByContent && options.complete !== true;
-  const omitted = mayOmit ? await findHeldUp(services, selection, events, bodies, before.unfinished) : new Set();
+  const omitted =
+    mode === 'spare-unfinished' ? await findHeldUp(services, selection, all, bodies, unfinished) : new Set<string>();
   const shown = { ...before, events: before.events.filter((event) => !omitted.has(linkOf(keyOf(event)))) };
   const question = await previewSelection(services, selection, shown, fields, options, terminal);
-  if (shown.events.length + expired.length + bodies.loose.length > 0)
+  const hasExpiredEvents = selection.keys.size > new Set(all.flatMap(keysOf)).size;
+  if (shown.events.length > 0 || hasExpiredEvents || bodies.loose.length > 0)
     await confirm(terminal, question, options.yes === true);
+  return { unfinished, omitted };
+}
 
-  const report = createReport(options, terminal);
-  const unchecked = searchUnchecked(services, selection, options);
-  let isComplete = false;
-  let after = before;
-  const ended = await runBulk(context, { summary: report.summary }, async ({ interruption, advance }) => {
-    const job: Discarding = {
-      services,
-      selection,
-      decision,
-      context,
-      interruption,
-      onDiscarded: report.discarded,
-      async onUnselected(deadLetter, item, record) {
-        await remnants?.onDeadLetter(deadLetter, item);
-        unchecked.onDeadLetter(deadLetter, item, record);
-      },
-    };
-    const isPaused = isStopped(await (await services.deployment.worker()).state());
-    const scanned = await deleteDeadLetters(
-      job,
-      options.complete ? await discardRows(job, isPaused) : before.unfinished,
-    );
-    if (interruption.aborted) return 'interrupted';
+interface Stopped extends DeadLettersLeft {
+  readonly isPaused: boolean;
+}
 
-    const current = await survey(services, selection);
-    const left = [...scanned.left, ...(await findStuck(services, selection))];
-    const heldUp = await findHeldUp(services, selection, current.events, bodies, [...current.unfinished, ...left]);
-    const hasEnded = (link: string): boolean => scanned.isComplete && !heldUp.has(link) && !omitted.has(link);
-    const isFree = (key: string): boolean => selection.keys.has(key) && (isAtOnce || hasEnded(linkOf(key)));
-    const free = current.events.filter((event) => isFree(keyOf(event)));
-    const hasNoBodies = await eraseCopies(services, free, bodies, scanned.bodyHashes, terminal);
-    if (scanned.isComplete) await eraseLoose(services, bodies, current.events, context);
-    const isPostponed = !hasNoBodies && isByContent;
-    const isReady = (key: string): boolean => !isPostponed && isFree(key);
-    const ready = isPostponed ? [] : free;
-    const messageIds = found.scanned.map(({ id }) => id).filter((id) => isReady(eventOfMessage(id)));
-    const rows = await eraseInboxData(services, ready, messageIds, terminal, interruption);
-    const changed = isAtOnce ? 0 : rows.left;
-    if (changed > 0) terminal.note('History was not erased, because some work is unfinished. Run the command again.');
-    const unerased = changed > 0 ? [] : await omitErased(services, ready, interruption);
-    await eraseEvents(services, unerased, bodies, decision, interruption, (key) => {
-      report.erased(key);
-      advance(unerased.length);
-    });
-    if (interruption.aborted) noteErasedRows(rows, terminal);
+/** Discards what may be discarded, and deletes the dead letters of what has ended. */
+async function stopUnfinished(run: Run, { unfinished }: Confirmed, { interruption }: BulkRun): Promise<Stopped> {
+  const { services, selection, context } = run;
+  const job: Discarding = {
+    services,
+    selection,
+    decision: run.erasure.decision,
+    context,
+    interruption,
+    onDiscarded: run.report.discarded,
+    async onUnselected(deadLetter, item, record) {
+      await run.selected.remnants?.onDeadLetter(deadLetter, item);
+      run.unchecked.onDeadLetter(deadLetter, item, record);
+    },
+  };
+  const isPaused = isStopped(await (await services.deployment.worker()).state());
+  const remaining = run.mode === 'discard-first' ? await discardRows(job, isPaused) : unfinished;
+  return { ...(await deleteDeadLetters(job, remaining)), isPaused };
+}
 
-    after = await survey(services, selection);
-    const isDone = ({ record, inbox }: KnownEvent): boolean =>
-      record?.erased !== undefined && !hasResult(inbox) && isReady(record.key) && changed === 0;
-    const causes = { isPaused, isScanned: scanned.isComplete, isInterrupted: interruption.aborted };
-    const hasRemains = report.result(after.events, isDone, [...after.unfinished, ...left], causes);
-    isComplete = !hasRemains && hasNoBodies && rows.left === 0 && scanned.isComplete && !scanned.hasUnreadable;
-    return interruption.aborted ? 'interrupted' : 'finished';
+interface Erased {
+  readonly after: Survey;
+  /** Whether nothing of the selection is left. */
+  readonly isComplete: boolean;
+}
+
+/** Erases the bodies, the inbox rows and then the records of the events that nothing holds up, and names the others. */
+async function eraseEnded(
+  { services, erasure, selected: { bodies }, selection, mode, context, report }: Run,
+  { omitted }: Confirmed,
+  stopped: Stopped,
+  { interruption, advance }: BulkRun,
+): Promise<Erased> {
+  const { terminal } = context;
+  const { isPaused, isComplete: isScanned } = stopped;
+  const current = await survey(services, selection);
+  const left = [...stopped.left, ...(await findStuck(services, selection))];
+  const heldUp = await findHeldUp(services, selection, current.events, bodies, [...current.unfinished, ...left]);
+  const hasEnded = (link: string): boolean => isScanned && !heldUp.has(link) && !omitted.has(link);
+  const isFree = (key: string): boolean => selection.keys.has(key) && (mode === 'at-once' || hasEnded(linkOf(key)));
+  const free = current.events.filter((event) => isFree(keyOf(event)));
+
+  const hasNoBodies = await eraseCopies(services, free, bodies, stopped.bodyHashes, terminal);
+  if (isScanned) await eraseLoose(services, bodies, current.events, context);
+
+  const isPostponed = !hasNoBodies && isByContent(erasure);
+  const isReady = (key: string): boolean => !isPostponed && isFree(key);
+  const ready = isPostponed ? [] : free;
+  const messageIds = selection.scanned.map(({ id }) => id).filter((id) => isReady(eventOfMessage(id)));
+  const rows = await eraseInboxData(services, ready, messageIds, terminal, interruption);
+
+  const hasChanged = mode !== 'at-once' && rows.left > 0;
+  if (hasChanged) terminal.note('History was not erased, because some work is unfinished. Run the command again.');
+  const unerased = hasChanged ? [] : await omitErased(services, ready, interruption);
+  await eraseEvents(services, unerased, bodies, erasure.decision, interruption, (key) => {
+    report.erased(key);
+    advance(unerased.length);
   });
-  if (ended !== 'finished') return EXIT.unexpected;
+  if (interruption.aborted) noteErasedRows(rows, terminal);
+
+  const after = await survey(services, selection);
+  const isDone = ({ record, inbox }: KnownEvent): boolean =>
+    record?.erased !== undefined && !hasResult(inbox) && isReady(record.key) && !hasChanged;
+  const causes = { isPaused, isScanned, isInterrupted: interruption.aborted };
+  const hasRemains = report.result(after.events, isDone, [...after.unfinished, ...left], causes);
+  return { after, isComplete: !hasRemains && hasNoBodies && rows.left === 0 && isScanned && !stopped.hasUnreadable };
+}
+
+/** Names what may hold the customer outside the selection. @returns whether there is any. */
+async function reportMissed(run: Run, after: Survey): Promise<boolean> {
+  const { services, erasure, selection } = run;
+  const [{ filter, decision, options, isBehind }, { terminal }] = [erasure, run.context];
+  const { remnants, bodies, matches, seen, gaps: unread, ofTenants } = run.selected;
   await notePlaces(services, after, erasure, terminal);
   const remaining = (await remnants?.finish([...selection.keys, ...matches.flatMap(keysOf)])) ?? [];
   await noteRemnants(services, remaining, { ...options, ...decision }, terminal);
-  const hasOthers = unchecked.report(terminal) || remaining.length > 0;
+  const hasOthers = run.unchecked.report(terminal) || remaining.length > 0;
   if (selection.keys.size + bodies.loose.length + bodies.gaps.size === 0 && !hasOthers) {
     const hasTenant = splitSourceFilter(options).tenant !== undefined;
     terminal.note(
       `Nothing was selected. Unless this is a repeat, check the spelling.${hasTenant ? ' Tenant IDs are case-sensitive.' : ''}`,
     );
   }
-  const unsearched = isByContent ? await findErasedWithData(services, filter, seen) : [];
+  const unsearched = isByContent(erasure) ? await findErasedWithData(services, filter, seen) : [];
   const gaps = [...(isBehind ? [WAS_BEHIND] : []), ...unread, ...bodies.gaps];
   noteIncomplete({ gaps, unsearched, ofTenants }, options, terminal);
-  return isComplete && !hasOthers && gaps.length + unsearched.length + ofTenants === 0 ? EXIT.done : EXIT.unexpected;
+  return hasOthers || gaps.length + unsearched.length + ofTenants > 0;
 }
 
 /** A stuck message keeps its payload in the outbox table, even if it is discarded. */
