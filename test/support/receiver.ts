@@ -52,8 +52,8 @@ export interface Receiver {
   setRelease(release: string | undefined): void;
   /** Runs another release's worker from now on. */
   deployWorker(create: typeof createWorkFunction): void;
-  /** Runs the scheduled history cleanup. */
-  cleanUp(): Promise<unknown>;
+  /** Runs the scheduled history cleanup, by default with the worker's default timeout. */
+  cleanUp(timeoutMs?: number): Promise<unknown>;
   readonly warnings: readonly string[];
   /** The fields of each warning. */
   readonly logged: readonly unknown[];
@@ -163,7 +163,7 @@ export async function createReceiver(
       createWorker = create;
       work = create(config, parts);
     },
-    cleanUp: () => mustAwaitRequests(work)(HISTORY.cleanupEvent, living(120_000)),
+    cleanUp: (timeoutMs = 120_000) => mustAwaitRequests(work)(HISTORY.cleanupEvent, living(timeoutMs)),
     async work(queue = EVENTS) {
       const message = queues.receive(queue, 720_000);
       if (message === undefined) return 'nothing';

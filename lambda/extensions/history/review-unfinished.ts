@@ -16,18 +16,9 @@ import { mapConcurrently } from '../../core/chunks.ts';
 import { eventOfMessage, OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
 import { hasFailureData, type InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { Clock, Invocation } from '../../core/ports.ts';
-import {
-  between,
-  type DurationMs,
-  days,
-  type EpochMs,
-  epochMs,
-  hours,
-  plus,
-  seconds,
-  toEpochSeconds,
-} from '../../core/time.ts';
+import { between, type DurationMs, days, type EpochMs, epochMs, hours, plus, toEpochSeconds } from '../../core/time.ts';
 import type { HistoryTable } from './adapters/history-table.ts';
+import { TIME_FOR_A_PAGE } from './clean-up.ts';
 import { type HistoryRecord, hasExpired, TOMBSTONE_DAYS, withExpiry } from './records/history-record.ts';
 
 export interface ReviewDeps {
@@ -49,7 +40,6 @@ const PASS_EVERY = hours(6);
 const MARGIN = hours(24);
 
 const ROWS_AT_ONCE = 40;
-const TIME_FOR_A_PAGE = seconds(5);
 
 /** The end of the record's retention, if that starts at `from`. */
 const retentionEnd = (record: HistoryRecord, from: number): EpochMs =>
@@ -96,11 +86,12 @@ export function createReviewUnfinished(deps: ReviewDeps): (invocation: Invocatio
     }
     const errors: unknown[] = [];
     const visit = (key: string) => review(deps, key, now).catch((error) => errors.push(error));
-    while (pages !== undefined && between(deps.clock.now(), endsAt) >= TIME_FOR_A_PAGE) {
+    // Each run reviews at least one page, so that the pass ends however short the worker's timeout is.
+    do {
       const page = await pages.next();
       if (page.done === true) pages = undefined;
       else await mapConcurrently(page.value, ROWS_AT_ONCE, visit);
-    }
+    } while (pages !== undefined && between(deps.clock.now(), endsAt) > TIME_FOR_A_PAGE);
     if (errors.length > 0) throw errors[0];
   };
 }

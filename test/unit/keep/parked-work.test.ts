@@ -258,7 +258,8 @@ describe("history's cleanup", () => {
     await k.deliver('e1', 'broken');
     k.setOutage(false);
 
-    await k.review().then(k.cleanUp);
+    await k.review();
+    await k.cleanUp();
 
     expect([k.parked(), await k.json('events show shop e1')]).toMatchObject([[], [{ expiresAt: expect.any(String) }]]);
   });

@@ -3,7 +3,8 @@ import { queryAttention } from '../../../adapters/dynamodb/query-items.ts';
 import type { WireItem } from '../../../adapters/dynamodb/wire-item.ts';
 import { ATTENTION_SHARDS } from '../../../contract.ts';
 
-const PAGE_KEYS = 500;
+/** Few enough to review within the two seconds that the cleanup reserves for a page. */
+const PAGE_KEYS = 120;
 
 /** Lists the inbox keys of the events and messages in the attention index, a page at a time. */
 export async function* listUnfinished(
