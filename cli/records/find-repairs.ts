@@ -7,9 +7,8 @@ import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { forTenant, splitTenant } from '../../lambda/core/inbox/tenant-keys.ts';
 import { originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { hasExpired } from '../../lambda/extensions/history/records/history-record.ts';
 import { printable } from '../base/printable.ts';
-import type { EventServices } from './event-services.ts';
+import { type EventServices, isVisible } from './event-services.ts';
 import { type EventSummary, type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
 
 /** A repair of one event. Its `source` is the pseudo-source, which commands accept together with `eventId`. */
@@ -52,16 +51,16 @@ export const repairSourcesOf = async ({ deployment }: EventServices): Promise<re
 
 /** Reads repairs by their own keys. @throws UserError if a row is unreadable. */
 export async function readRepairs(
-  { history, inbox, clock }: EventServices,
+  services: EventServices,
   keys: readonly string[],
 ): Promise<ReadonlyMap<string, KnownEvent>> {
   const repairs = new Map<string, KnownEvent>();
-  const [records, rows] = await Promise.all([history?.readMany(keys), inbox.readMany(keys)]);
+  const [records, rows] = await Promise.all([services.history?.readMany(keys), services.inbox.readMany(keys)]);
   for (const key of keys) {
     const [record, row] = [records?.get(key), rows.get(key)];
     if (row?.kind === 'unreadable')
       throw new UserError(`Cannot read ${printable(key)}: ${row.reason}. Use the CLI of the deployed version.`);
-    if (record !== undefined && !hasExpired(record, clock.now())) repairs.set(key, { record, inbox: row?.record });
+    if (record !== undefined && isVisible(services, record)) repairs.set(key, { record, inbox: row?.record });
     else if (row !== undefined) repairs.set(key, { record: undefined, inbox: row.record });
   }
   return repairs;
