@@ -97,6 +97,18 @@ describe("a tenant's envelope", () => {
     expect(decodeEnvelope(text)).toEqual({ ...FULL, source: 'repair:fix:shop/..', decodedOffset });
   });
 
+  it.each(['event-v1.json', 'event-v3.json'])('reads %s as before if it was stored with version 4', (file) => {
+    const text = JSON.stringify({ ...JSON.parse(golden(file)), v: 4 });
+
+    expect(decodeEnvelope(text)).toEqual(decodeEnvelope(golden(file)));
+  });
+
+  it("gives an entry that shares its delivery's earlier ID no version of its own", () => {
+    const earlierIds = [{ eventId: 'm1', idRule: 3, onOtherBody: 'distinct', shared: 'delivery' }] as const;
+
+    expect(JSON.parse(encodeEnvelope({ ...FULL, idRule: 3, earlierIds }))).toMatchObject({ v: 1 });
+  });
+
   it.each([
     { v: 1, source: 'shop/acme' },
     { v: 2, source: 'shop/acme', decodedOffset: 0 },
