@@ -1,4 +1,4 @@
-/** The previous release gave a batch of notifications no hash of the request's ID, and the current one does. */
+/** 0.26.0 gave a batch of notifications no hash of the request's ID, and the current release does. */
 import { expect, it } from 'vitest';
 import { SHOP } from '../../support/flows/a-receiver.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
@@ -8,10 +8,7 @@ import { type Application, CURRENT, twoReleases } from '../../support/releases/t
 /** Over 100 entries, so that it is queued whole, and the worker computes their IDs. */
 const BATCH = Array.from({ length: 101 }, () => ({ type: 'paid' }));
 
-it.each([
-  ['previous', 'current', /^body_[0-9a-f]{64}_\d+_\d{13}$/],
-  ['current', 'previous', /^body_[0-9a-f]{64}_\d+_\d{13}_[0-9a-f]{8}$/],
-] as const)('a batch that the %s release has queued keeps its IDs in the %s worker', async (first, second, form) => {
+it('a batch that 0.26.0 has queued keeps its IDs', async () => {
   const ids: string[] = [];
   const stack = await twoReleases({
     sources: ({ defineSources, hmac }) =>
@@ -22,16 +19,16 @@ it.each([
         },
       }),
   });
-  await stack[first].deliver('ledger', BATCH);
+  await stack.earlier('0.26.0').deliver('ledger', BATCH);
   const queued = stack.queues.messages(EVENTS).map(({ body }) => body);
 
-  await stack[second].pass(1000);
-  // SQS can deliver the batch again, also to the other release.
+  await stack.earlier('0.26.0').pass(1000);
+  // SQS can deliver the batch again.
   for (const body of queued) stack.queues.put(EVENTS, body, {});
-  await stack[first].pass(1000);
+  await stack.current.pass(1000);
 
   expect(queued).toHaveLength(1);
-  expect(ids).toEqual(BATCH.map(() => expect.stringMatching(form)));
+  expect(ids).toEqual(BATCH.map(() => expect.stringMatching(/^body_[0-9a-f]{64}_\d+_\d{13}$/)));
 });
 
 type Preset = (hmac: typeof CURRENT.hmac) => ReturnType<typeof CURRENT.hmac>;

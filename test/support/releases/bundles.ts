@@ -9,7 +9,7 @@ import { FIXTURES } from './fixtures.ts';
 /** Below the repository's root, so that a bundle finds the AWS SDK and Commander. */
 const UNPACKED = join(import.meta.dirname, '../../../node_modules/.cache/releases');
 
-export type EarlierRelease = '0.23.1' | '0.24.0' | '0.25.0';
+export type EarlierRelease = '0.23.1' | '0.24.0' | '0.25.0' | '0.26.0';
 
 /** The `runtime` of a release before the previous one, with which tests store the data of that release. */
 export const loadEarlierRuntime = (release: EarlierRelease = '0.23.1') =>

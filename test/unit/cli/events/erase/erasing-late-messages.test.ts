@@ -7,7 +7,7 @@ import { TABLES } from '../../../../support/config.ts';
 import { ANN, anUntaggedMailer } from '../../../../support/history/a-buyer.ts';
 import { aShippingChain } from '../../../../support/history/a-shipping-chain.ts';
 import { HISTORY_CONFIG } from '../../../../support/history-table.ts';
-import { loadBundle } from '../../../../support/releases/bundles.ts';
+import { loadEarlierRuntime } from '../../../../support/releases/bundles.ts';
 import type { Shop } from './an-erasure.ts';
 
 const BOB = 'bob@example.com';
@@ -17,7 +17,7 @@ const REDRIVE = 'dlq redrive --queue outbox --all --process-expired --yes';
 
 /** Lets 32 days pass under 0.26.0, whose cleanup removed the payload of a record that it kept for a message. */
 async function trimAs026(m: Pick<Shop, 'deployWorker' | 'passDays'>) {
-  m.deployWorker(loadBundle('runtime').createWorkFunction);
+  m.deployWorker(loadEarlierRuntime('0.26.0').createWorkFunction);
   for (let day = 0; day < 32; day += 1) await m.passDays(1);
   m.deployWorker(createWorkFunction);
 }

@@ -5,7 +5,7 @@ import type { Handler } from '../../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../../support/config.ts';
 import { ANN } from '../../../../support/history/a-buyer.ts';
 import { anAddressee, PAID, STREET } from '../../../../support/history/an-addressee.ts';
-import { loadBundle } from '../../../../support/releases/bundles.ts';
+import { loadBundle, loadEarlierRuntime } from '../../../../support/releases/bundles.ts';
 import { CURRENT } from '../../../../support/releases/two-releases.ts';
 import { erase } from './an-erasure.ts';
 
@@ -223,7 +223,7 @@ it('a failed event whose record an earlier release let expire is erased by its I
   const h = await anAddressee({ onFailure: 'ask-provider' });
   h.code.down = ['paid'];
   await resend(h);
-  h.deployWorker(loadBundle('runtime').createWorkFunction);
+  h.deployWorker(loadEarlierRuntime('0.26.0').createWorkFunction);
   await h.wait(40, 4);
   expect(await h.placesOf(STREET)).toEqual([TABLES.inbox]);
 
