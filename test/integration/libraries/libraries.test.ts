@@ -127,29 +127,23 @@ it("the guide's hooks compile, trace every run, and report a failure but not a w
   expect(sent.match(/"name":"refunded"/g)?.length).toBeGreaterThan(1);
 });
 
-it('the results of Resend and Supabase park the event for a 401, a 429, a 5xx and no whole response, but not for a success or a refusal', async () => {
-  const quiet = { success: [], refusal: [] };
-  const expected = {
-    ...quiet,
-    401: 'parked',
-    402: 'parked',
-    405: 'parked',
-    429: 'parked',
-    500: 'parked',
-    503: 'parked',
-    timeout: 'parked',
-    cut: 'parked',
-    down: 'parked',
-  };
+it('every error that Resend, Supabase or openapi-fetch returns parks its event, and its plain form commits', async () => {
+  const parked = expect.stringMatching(/^FailedCall: (status \d{3}|an error)/);
+  const refused = Object.fromEntries([400, 401, 402, 404, 409, 422, 429, 500].map((status) => [status, parked]));
+  const expected = { 200: 'processed', ...refused, timeout: parked, cut: parked, down: parked };
 
-  const warnings = JSON.parse(await run('node returned-errors.ts'));
+  const endings = JSON.parse(await run('node returned-errors.ts'));
 
-  expect(warnings).toEqual({
-    resend: { ...expected, 402: [], 405: [] },
-    database: expected,
+  expect(endings).toEqual({
+    plain: { noRow: 'processed', exists: 'processed' },
+    resend: expected,
+    database: { ...expected, 409: 'FailedCall: status 409, code 23503' },
     auth: expected,
+    users: expected,
     storage: expected,
     functions: expected,
+    // It throws if it gets no whole response.
+    openapi: { ...expected, timeout: 'queued', cut: 'queued', down: 'queued' },
   });
 });
 
