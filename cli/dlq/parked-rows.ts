@@ -12,6 +12,7 @@ import type {
   ParkedMessages,
   ParkedOfEvent,
   ParkedRow,
+  Parking,
 } from '../base/views.ts';
 import type { EventServices } from '../records/event-services.ts';
 import { splitKey } from '../records/event-summary.ts';
@@ -99,13 +100,19 @@ async function* rowsOf(
   scan: DlqScan,
   keys?: ReadonlySet<string>,
 ): AsyncIterable<ParkedMessage> {
+  // One row stands for every payload of its ID, so those rows share one list, which grows as the payloads are read.
+  const versionsById = new Map<string, string[]>();
   for await (const deadLetters of listDeadLetters(scan, keys === undefined ? {} : { keys })) {
     const detailsOf = await readDetails(services, deadLetters);
-    for (const each of deadLetters) yield toRow(each, detailsOf(each), services.clock.now());
+    for (const each of deadLetters) {
+      const [details, versions] = [detailsOf(each), versionsById.getOrInsert(each.identity, [])];
+      versions.push(details.version);
+      yield toRow(each, details, { ...parkingOf(each, details, services.clock.now()), versions });
+    }
   }
 }
 
-function toRow(deadLetter: DeadLetter, details: ParkedDetails, now: EpochMs): ParkedMessage {
+function toRow(deadLetter: DeadLetter, details: ParkedDetails, parking: Parking): ParkedMessage {
   const { identity, types, message } = deadLetter;
   const { row, reason: parkReason, error, openCalls } = details;
   const common = {
@@ -119,7 +126,7 @@ function toRow(deadLetter: DeadLetter, details: ParkedDetails, now: EpochMs): Pa
     lastError: error ?? null,
     openCalls,
     parkReason,
-    parking: parkingOf(deadLetter, details, now),
+    parking,
     payload: 'none',
   } as const;
   if (deadLetter.kind === 'unreadable') {
