@@ -54,8 +54,6 @@ export interface HmacOptions extends GenericOptions {
    * @default false
    */
   readonly uniqueIds?: boolean;
-  /** Where the event's own time is. Without it, the inbox never forgets an event that has an ID. */
-  readonly eventTime?: { readonly from: LocationText; readonly unit: 's' | 'ms' | 'iso8601' };
   /** The array of events in a batch; `$` is the body itself. Other paths are then relative to each entry. */
   readonly batch?: '$' | `$.${string}`;
   /**

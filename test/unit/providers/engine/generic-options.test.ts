@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hmac, standardWebhooks, svix } from '../../../../lambda/oncehook.ts';
+import { hmac, standardWebhooks, standardWebhooksV1a, svix } from '../../../../lambda/oncehook.ts';
 import { eventsIn, sourceOf } from '../../../support/providers/delivery.ts';
 
 const BARE = { header: 'x-signature', id: 'body-hash', redelivers: true } as const;
@@ -44,4 +44,28 @@ it('hmac() gives defaultType to a batch entry that lacks the configured type', (
   const source = sourceOf(hmac({ ...BARE, batch: '$', type: '$.type', defaultType: 'note' }));
 
   expect(eventsIn(source, { body: '[{}]' })).toMatchObject([{ types: ['note'] }]);
+});
+
+describe.each([
+  ['standardWebhooks', standardWebhooks, 'webhook-id'],
+  ['standardWebhooksV1a', standardWebhooksV1a, 'webhook-id'],
+  ['svix', svix, 'svix-id'],
+])('eventTime of %s()', (_name, preset, idHeader) => {
+  const headers = { [idHeader]: 'e1', 'x-time': '1800000002' };
+  const body = { timestamp: '2027-01-15T08:00:00Z', completed_at: '2027-01-15T08:00:01Z' };
+
+  it.each([
+    [undefined, 1_800_000_000_000],
+    [{ from: '$.completed_at', unit: 'iso8601' }, 1_800_000_001_000],
+    [{ from: 'header:x-time', unit: 's' }, 1_800_000_002_000],
+  ] as const)('with %j is %d', (eventTime, occurredAt) => {
+    const source = sourceOf(preset(eventTime && { eventTime }));
+
+    expect(eventsIn(source, { headers, body })).toMatchObject([{ eventId: 'e1', occurredAt }]);
+  });
+
+  it('is refused in a credential, or in a body that is not parsed', () => {
+    expect(() => preset({ eventTime: { from: 'header:authorization', unit: 's' } })).toThrow('must not read');
+    expect(() => preset({ body: 'text', eventTime: { from: '$.at', unit: 's' } })).toThrow('cannot read fields');
+  });
 });
