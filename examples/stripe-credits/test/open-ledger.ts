@@ -28,5 +28,14 @@ export async function openLedger() {
     return next(request);
   });
   const ledger: Ledger = { client, accounts, payments, entries };
-  return { hooks, ledger, readAccounts: async () => hooks.items('accounts') };
+
+  /** Runs `rival` just before the ledger's next write. */
+  function beforeNextWrite(rival: () => Promise<unknown>): void {
+    const pending = [rival];
+    client.middlewareStack.add((next, { commandName }) => async (request) => {
+      if (commandName === 'TransactWriteItemsCommand') await pending.pop()?.();
+      return next(request);
+    });
+  }
+  return { hooks, ledger, beforeNextWrite, readAccounts: async () => hooks.items('accounts') };
 }

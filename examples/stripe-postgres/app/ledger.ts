@@ -1,9 +1,9 @@
-/** The writes that the functions in this folder share. The webhook functions do not use them. */
+/** The writes that the functions in this folder share. */
 import { and, eq, type SQL, sql, type WithSubquery } from 'drizzle-orm';
 import type { PgDatabase, PgQueryResultHKT } from 'drizzle-orm/pg-core';
 import { accounts, entries, type grants, type spends } from '../lambda/schema.ts';
 
-/** A Drizzle database, or a transaction. */
+/** A Drizzle database, or a transaction, such as a handler's `work.tx`. */
 export type Ledger = Pick<PgDatabase<PgQueryResultHKT>, '$with' | 'with' | 'select' | 'insert' | 'update'>;
 
 export interface CreditRequest {

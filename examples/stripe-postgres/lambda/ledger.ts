@@ -1,11 +1,11 @@
 import { eq, sql } from 'drizzle-orm';
-import type { NodePgDatabase } from 'drizzle-orm/node-postgres';
 import { Permanent } from 'oncehook';
 import type { SqlWork } from 'oncehook/postgres';
+import type { Ledger } from '../app/ledger.ts';
 import { creditsDue, isWellFormed, type Payment } from './payment.ts';
 import { accounts, entries, payments } from './schema.ts';
 
-export type LedgerWork = SqlWork<Pick<NodePgDatabase, 'insert' | 'update'>>;
+export type LedgerWork = SqlWork<Ledger>;
 
 /**
  * Records a fact about a payment, and moves the balance by the difference that it makes, in one transaction.

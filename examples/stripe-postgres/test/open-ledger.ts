@@ -28,7 +28,20 @@ export async function receiverOf(sources: Sources): Promise<TestReceiver> {
   return testReceiver({ sources, consumer, dedupWindowDays: 35, postgres: { db, database: fromDrizzle(orm) } });
 }
 
+/** Runs `rival` just before the ledger's next write. */
+function beforeNextWrite(rival: () => Promise<unknown>): void {
+  const query = orm.$client.query.bind(orm.$client);
+  const mocked = mock.method(orm.$client, 'query', async (...call: Parameters<typeof query>) => {
+    if (!call[0].startsWith('select')) {
+      mocked.mock.restore();
+      await rival();
+    }
+    return query(...call);
+  });
+}
+
 /** Opens an empty ledger, and a receiver that writes to it. */
 export async function openLedger() {
-  return { hooks: await receiver(), ledger: orm, readAccounts: async () => orm.query.accounts.findMany() };
+  const readAccounts = async () => orm.query.accounts.findMany();
+  return { hooks: await receiver(), ledger: orm, beforeNextWrite, readAccounts };
 }

@@ -23,6 +23,18 @@ test('an import that is repeated after traffic has begun changes no balance', as
   await assertBalances({ ada: 800, bob: -30, cy: 0 });
 });
 
+for (const [record, events] of Object.entries({ 'no record': [], 'a record': [refund('re_1', 200)] })) {
+  test(`an import that read ${record} starts again if the purchase commits before its write`, async () => {
+    await send(...events);
+    shop.beforeNextWrite(() => send(paid()));
+
+    const existing = await importLedger(shop.ledger, { balances: { ada: 400 }, payments: { pi_1: imported } });
+
+    assert.deepEqual(existing, ['pi_1']);
+    await assertBalances({ ada: 400 });
+  });
+}
+
 test('an import of a changed balance throws before it grants or records anything', async () => {
   await importLedger(shop.ledger, { balances: { ada: 0 }, payments: {} });
 
