@@ -33,6 +33,17 @@ describe('a source with quietAfter', () => {
     expect(alarm?.AlarmDescription).toContain('Source patient received no event for 6 h');
   });
 
+  it.each([
+    [6, 360],
+    [48, 2880],
+    [49, 2880],
+  ])('of %i hours cannot fire for %i minutes after the first deployment', (period, minutes) => {
+    expect(quietAlarms(hours(period))[0]?.WarmUpConfiguration).toEqual({
+      WarmUpPeriodDurationInMinutes: minutes,
+      OnlyStartEvaluatingAfterWarmUpPeriodEnds: true,
+    });
+  });
+
   it('accepts only whole hours from 1 to 168', () => {
     expect(quietAlarms(hours(168))[0]?.EvaluationPeriods).toBe(168);
     for (const wrong of [0, hours(169), hours(0.5), 6.5, -hours(1)]) {
