@@ -5,10 +5,10 @@ import { Card, PageHeading, Table } from '../components/layout.tsx';
 import { Empty, Loaded } from '../components/states.tsx';
 import { Status } from '../components/values.tsx';
 import { messageOf, post } from '../request.ts';
-import { eventHref } from '../route.ts';
+import { eventHref, type ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
 
-export function Send(): VNode {
+export function Send({ session }: ViewProps): VNode {
   const state = useResource<EmulatorState>('state.json');
   return (
     <>
@@ -16,6 +16,13 @@ export function Send(): VNode {
         Signs an event as its provider would. Deliver it twice to see it applied once.
       </PageHeading>
       <Loaded resource={state}>{({ sources }) => <SendForm sources={sources} />}</Loaded>
+      {session.sources
+        .filter(({ isSchedule }) => isSchedule)
+        .map(({ name }) => (
+          <p key={name}>
+            {name} is a schedule. To run a tick now, use <code>npx oncehook send {name}</code>.
+          </p>
+        ))}
     </>
   );
 }

@@ -49,6 +49,7 @@ function start({ isAutomatic = true, maxRetries = 0, input = undefined as string
         payloads.push(payload);
         return result;
       },
+      sendToQueue: () => Promise.reject(new Error('this rule has no queue')),
       isAutomatic,
       now: timers.now,
       timers,
@@ -97,6 +98,28 @@ describe('a schedule', () => {
     schedule.stop();
     await timers.pass(60_000);
     expect(payloads).toHaveLength(2);
+  });
+
+  it("queues a source's tick a second after each multiple of its interval", async () => {
+    const timers = manualTimers();
+    await timers.pass(45_000);
+    const sent: string[] = [];
+    const rule = { logicalId: 'Clock', ruleArn: RULE, functionKey: '', functionName: '', maxRetries: 0 };
+    startSchedule(
+      { ...rule, queueName: 'events', everyMs: 60_000, input: '{"firedAt":<time>}' },
+      {
+        location: A_LOCATION,
+        invoke: () => Promise.reject(new Error('a tick invokes no function')),
+        sendToQueue: async (queue, body) => void sent.push(`${queue} ${body}`),
+        isAutomatic: true,
+        now: timers.now,
+        timers,
+      },
+    );
+
+    for (let second = 0; second < 120; second += 1) await timers.pass(1000);
+
+    expect(sent).toEqual(['events {"firedAt":"1970-01-01T00:01:01Z"}', 'events {"firedAt":"1970-01-01T00:02:01Z"}']);
   });
 
   it('does not run on a timer when automatic runs are disabled', async () => {
