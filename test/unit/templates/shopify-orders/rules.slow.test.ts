@@ -43,6 +43,7 @@ const SKIP_MISSING = 'await requireOrder(orderId).catch(() => null); if (order =
 const ORDER_RULES: Rules = [
   ['one message for each version', 'three webhooks', 'orders', 'version !== stored.version && ', ''],
   ['the end of an outdated message', 'an edited order', 'shipping', 'version !== stored.version', 'false'],
+  ["the token request's error", 'a refused token request', 'shopify-client', ', [400]', ''],
   ['the wait', 'an order that is cancelled ten', 'shipping', 'waitMs > 0', 'false'],
   ['the start of the wait', 'the wait catches', 'orders', 'order.createdAt', 'order.updatedAt'],
   ['the exception for pickup', 'an item for pickup', 'order-state', "'PICK_UP', ", ''],
@@ -196,7 +197,7 @@ const CHECK_RULES: Rules = [
   ['the payment in a version', 'a check finds a change of the payment', 'order-state', / \$\{stateOf\(order\)\}/, ''],
   ['the quantity in a version', 'a check finds a change of the quantity', 'order-state', / \$\{order.current\w+\}/, ''],
   ["the event's time", 'a check that is redriven', 'catch-up', 'Date.parse(body.time)', 'Date.now()'],
-  ["the clock's own source", 'a check ships', 'webhooks', /clock: \{/, 'shopify: {'],
+  ['the schedule', 'the hourly check ships', 'webhooks', 'tick: catchUp', 'tick: async () => {}'],
   ['the pending version', 'an order that always fails', 'catch-up', ' || version === stored.pendingVersion', ''],
   ['the end of a pending version', 'the next check', 'orders', 'if (stored.pendingVersion)', 'if (false)'],
   ['opaque IDs', 'a longer check', 'shopify-api', "'gid://shopify/Order/'", '/\\D/g'],
@@ -237,6 +238,19 @@ it('subscribes in its README to the topics that it handles, in the version that 
 
   expect(topicsIn(code)).toEqual(topicsIn(files['lambda/webhooks.ts']));
   expect(files['lambda/shopify-client.ts']).toContain(`API_VERSION = '${/api_version = "(.*)"/.exec(code)?.[1]}'`);
+});
+
+it("gives a shop's rule only the fields that the query names", { timeout: 120_000 }, async () => {
+  const reads: Edit = ['own-rule', "tags.includes('hold')", "order.note === 'wait'"];
+  const queries: Edit = ['own-rule', "'tags ", "'note tags "];
+  const addTest: Edit = [
+    '../test/orders.test',
+    /$/,
+    "test('a note', async () => { shop.place('1', { mug: 2 }, { note: 'wait' }); await webhook(); assert.deepEqual(result(), NOTHING); });",
+  ];
+
+  expect(await runTests('orders', '^a note$', reads, addTest)).toMatch(/# pass 0\n# fail 1/);
+  expect(await runTests('orders', '^a note$', reads, queries, addTest)).toMatch(/# pass 1\n# fail 0/);
 });
 
 it("holds an order over 500 until it is approved, with the README's rule", { timeout: 120_000 }, async () => {
