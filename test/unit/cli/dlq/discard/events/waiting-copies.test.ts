@@ -96,7 +96,7 @@ describe.each([false, true])('a discard (history off: %s)', (isOff) => {
     await stack.resend();
     await stack.drain();
     expect(await stack.applied()).toEqual({});
-    await stack.run('dlq redrive --id e1');
+    await stack.run('dlq redrive --id e1 --yes');
     await stack.drain();
 
     expect(await stack.applied()).toEqual({ e1: 1 });
