@@ -9,6 +9,8 @@ export const BOTH = JSON.stringify({ github: [GITHUB_NEW, GITHUB_OLD], other: 'o
 
 export const STATE = decodeLocalState(
   JSON.stringify({
+    v: 1,
+    sourceSnapshots: [],
     apiUrl: 'http://127.0.0.1:3000',
     webhooksUrl: 'http://127.0.0.1:3000/webhooks',
     region: 'us-east-1',
