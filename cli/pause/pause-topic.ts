@@ -1,5 +1,4 @@
 /** Pauses and resumes the consumer's topics; see `lambda/core/inbox/topic-pause.ts`. */
-import { WORKER_PROTOCOL } from '../../lambda/contract.ts';
 import { EVERY_TOPIC, findPause, type TopicPause } from '../../lambda/core/inbox/topic-pause.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -8,9 +7,6 @@ import { printable, shellWord } from '../base/printable.ts';
 import { suggest } from '../base/suggest.ts';
 import { describeOtherReader } from '../records/unfinished-messages.ts';
 import type { AuditInfo } from '../toolkit/confirm.ts';
-
-/** The consumer of an older protocol would ignore the pause. */
-const READS_PAUSES = 5;
 
 export const nameOfTopic = (topic: string): string =>
   topic === EVERY_TOPIC ? 'Every topic' : `Topic ${printable(topic)}`;
@@ -35,10 +31,6 @@ export async function pauseTopic(
   };
   const otherReader = await describeOtherReader({ deployment });
   if (otherReader !== undefined) refuse(`only the consumer's messages can be, and ${otherReader}`);
-  const variables = await (await deployment.inspection()).workEnvironment();
-  if (variables === undefined) refuse("the worker's variables are unreadable, so the consumer may be too old");
-  if (Number(variables?.[WORKER_PROTOCOL.variable] ?? 0) < READS_PAUSES)
-    refuse('the deployed consumer would ignore the pause. Deploy this release first');
   const topics = topic === EVERY_TOPIC ? [topic] : await deployment.topics();
   if (topics?.includes(topic) === false)
     refuse(`the consumer has no topic "${printable(topic)}". Pass '*', or one of: ${printable(topics.join(', '))}`);

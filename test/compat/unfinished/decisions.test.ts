@@ -1,6 +1,5 @@
 /** Finishes replays, corrected messages and operators' decisions, in the shapes that 0.25.0 added. */
 import { describe, expect, it } from 'vitest';
-import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { days, hours, toIso } from '../../../lambda/core/time.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../../support/flows/a-receiver.ts';
@@ -39,7 +38,8 @@ async function aShop() {
     return defineSources({ ledger: { provider, retryFor: hours(20), on } });
   };
   stack.deploySources(sources(CURRENT));
-  stack.inspection.workEnvironment = async () => ({ [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version) });
+  // The CLI of 0.27.0 pauses a topic only if the worker has ONCEHOOK_WORKER_PROTOCOL.
+  stack.inspection.workEnvironment = async () => ({ ONCEHOOK_WORKER_PROTOCOL: '5' });
   const on = (runtime: Runtime) => releaseOn(stack, runtime, { sources });
   return {
     ...stack,

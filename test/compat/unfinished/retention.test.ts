@@ -1,6 +1,5 @@
 /** Finishes and erases old parked and discarded work, in the shapes that 0.26.0 added. */
 import { describe, expect, it } from 'vitest';
-import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { hours } from '../../../lambda/core/time.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
@@ -45,9 +44,10 @@ async function aShop() {
       code.calls.push('mail');
     });
   stack.deploySources(sources(CURRENT));
+  // The CLI of 0.27.0 pauses a topic only if the worker has ONCEHOOK_WORKER_PROTOCOL.
   stack.inspection.workEnvironment = async () => ({
     ONCEHOOK_DEDUP_WINDOW_DAYS: '14',
-    [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version),
+    ONCEHOOK_WORKER_PROTOCOL: '5',
   });
   const on = (runtime: Runtime) => releaseOn(stack, runtime, { sources, consumer });
   return {

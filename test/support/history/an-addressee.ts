@@ -1,4 +1,3 @@
-import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { hours } from '../../../lambda/core/time.ts';
 import type { Handler } from '../../../lambda/oncehook.ts';
 import { SHOP } from '../flows/a-receiver.ts';
@@ -43,10 +42,6 @@ export async function anAddressee(definition: object = {}, historyDays = 30) {
       code.calls.push('mail');
     });
   stack.deploySources(sources(CURRENT));
-  stack.inspection.workEnvironment = async () => ({
-    ONCEHOOK_DEDUP_WINDOW_DAYS: '14',
-    [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version),
-  });
   const on = (runtime: Runtime) => releaseOn(stack, runtime, { sources, consumer, historyDays });
   const current = on(CURRENT);
   return {

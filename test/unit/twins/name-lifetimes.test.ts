@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import { createInboxStore } from '../../../lambda/adapters/dynamodb/inbox-store.ts';
-import { WORKER_PROTOCOL } from '../../../lambda/contract.ts';
 import { days, hours, toIso } from '../../../lambda/core/time.ts';
 import type { Handler, Work } from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
@@ -160,7 +159,6 @@ describe('with a name that three later events give again after the dedup window'
 
 it('no late message is skipped after a clear if its topic is paused during the redrive', async () => {
   const h = await aMailer({ name: 'receipt', hasSteps: true });
-  h.inspection.workEnvironment = async () => ({ [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version) });
   const run = async (command: string) => expect(await h.operate().run(...command.split(' '))).toBe(0);
   const pay = (id: string) => h.payAs('ada', id).then(() => h.pass(1));
   await pay('first');

@@ -1,7 +1,6 @@
 /** Work that is parked because its attempts failed or could not start. */
 
 import { expect } from 'vitest';
-import { WORKER_PROTOCOL } from '../../../../lambda/contract.ts';
 import { hours } from '../../../../lambda/core/time.ts';
 import { type Handler, Permanent, RetryLater } from '../../../../lambda/oncehook.ts';
 import { TABLES } from '../../config.ts';
@@ -97,7 +96,6 @@ export const FAILED_ATTEMPTS = group('failed attempts', (walk) => {
 
   walk('TopicPaused', 'the topic is resumed', async (shop, read) => {
     await shop.deploy({ on: { paid: mail('receipt') } });
-    shop.inspection.workEnvironment = async () => ({ [WORKER_PROTOCOL.variable]: String(WORKER_PROTOCOL.version) });
     await shop.oncehook('pause', '--topic', 'receipt', '--reason', 'new mail service');
     await shop.send('evt_2', { customer: 'cus_7' });
     await shop.passDays(7);
