@@ -5,11 +5,8 @@ import { MAX_RECEIVES } from '../../lambda/contract.ts';
 import { addQueue, addQueueWithDlq } from './add-queue.ts';
 import type { PartProps } from './part-props.ts';
 
-/**
- * The timeout of the consume function. It also sets the outbox queue's visibility timeout, which applies to external
- * consumers too.
- */
-export const CONSUMER_TIMEOUT = Duration.seconds(30);
+/** The function of `deliverTo` can read the outbox queue too, and Lambda refuses a visibility timeout below its own. */
+const MIN_READER_SECONDS = 30;
 
 /** The outbox queue, its dead-letter queue and the queue of stream failures. */
 export class OutboxQueues extends Construct {
@@ -25,7 +22,7 @@ export class OutboxQueues extends Construct {
       settings,
       name: 'outbox',
       isFifo: settings.outboxFifo,
-      readerTimeout: CONSUMER_TIMEOUT,
+      readerTimeout: Duration.seconds(Math.max(MIN_READER_SECONDS, settings.consumeTimeoutSeconds)),
       maxReceives: settings.hasConsumer ? MAX_RECEIVES.consumer : MAX_RECEIVES.externalConsumer,
     });
     this.outbox = queue;

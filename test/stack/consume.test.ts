@@ -30,6 +30,25 @@ describe('the consume function', () => {
   });
 });
 
+describe('the settings of the consumer', () => {
+  it.each([
+    [3, 180],
+    [300, 1800],
+  ])(
+    'give it a timeout of %i seconds, and its queue a visibility timeout of %i',
+    (consumeTimeoutSeconds, visibility) => {
+      const built = aStack({ context: { consumeTimeoutSeconds, consumeMemoryMb: 2048 } }).template;
+
+      expect(lambda(built, 'Consume').Properties).toMatchObject({ Timeout: consumeTimeoutSeconds, MemorySize: 2048 });
+      expect(queue(built, 'OutboxQueuesQueue').Properties.VisibilityTimeout).toBe(visibility);
+    },
+  );
+
+  it('refuse a timeout of 301 seconds', () => {
+    expect(() => aStack({ context: { consumeTimeoutSeconds: 301 } }).template).toThrow(/consumeTimeoutSeconds.*300/);
+  });
+});
+
 describe('a stack without a consumer', () => {
   const without = aStack({ consumer: false }).template;
 

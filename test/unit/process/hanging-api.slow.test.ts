@@ -78,6 +78,19 @@ it.each(['queued', 'message'] as const)('retries a hanging call for the longest 
   expect([hoursOfCalls(h), h.reasons()]).toEqual([expect.closeTo(72, 0), ['retry-period-ended']]);
 });
 
+it.each([
+  ['message', true],
+  ['queued', false],
+] as const)("names consumeTimeoutSeconds only in a consumer's timeout (%s)", async (place, isNamed) => {
+  const h = await aHangingApi(place);
+
+  await h.start();
+
+  expect(JSON.stringify(await h.unfinished()).match(/AttemptTimedOut|consumeTimeoutSeconds/g)).toHaveLength(
+    isNamed ? 2 : 1,
+  );
+});
+
 it('says that the handler had ended without awaiting the step that hangs', async () => {
   const h = await aHangingApi('queued');
   h.deploy(CURRENT, { on: { paid: async (event, work) => void h.charge(event, work) } });
