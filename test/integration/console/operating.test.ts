@@ -189,17 +189,6 @@ it('explains NAME, and that a repair must be written and deployed first', async 
   await audit(page, 'correct');
 });
 
-it('keeps what is typed over the date of the From filter, outside UTC', async () => {
-  const page = await openMailer(browser, await aMailer(), 'events?from=2026-03-04T01:30Z');
-  const from = page.getByLabel('From');
-  await expect.poll(() => from.inputValue()).toBe('2026-03-04T10:30');
-
-  await from.pressSequentially('01082027', { delay: 50 });
-
-  expect(await from.inputValue()).toBe('2027-01-08T10:30');
-  expect(decodeURIComponent(page.url())).toContain('from=2027-01-08T01:30Z');
-});
-
 it('names the filter that hides the event with an exact ID', async () => {
   const page = await openMailer(browser, await aParkedEvent(), 'events?status=processed');
 

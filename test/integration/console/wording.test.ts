@@ -1,7 +1,7 @@
 /** What the console says about replays, filters and times. */
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { audit, expectText, launchBrowser } from '../../support/console/browser.ts';
+import { afterAll, beforeAll, it } from 'vitest';
+import { expectText, launchBrowser } from '../../support/console/browser.ts';
 import { aMailer } from '../../support/history/a-mailer.ts';
 import { openMailer } from './open-mailer.ts';
 
@@ -23,19 +23,6 @@ it('says that a replay runs steps again, and sends no message again', async () =
   await expectMain(page).toMatch(
     /A replay .*every write and every step.* only the messages that the event has never sent/,
   );
-});
-
-it.each(['From', 'To'])('says that a date in %s lacks its time', async (label) => {
-  const page = await openMailer(browser, await aMailer(), 'events');
-  const field = page.locator(`[name=${label.toLowerCase()}]`);
-
-  await field.pressSequentially('01092027');
-  await expectMain(page).toContain(`${label} is not applied`);
-  await audit(page, `incomplete-${label.toLowerCase()}`);
-  await field.fill('2027-01-09T09:30');
-
-  await expect.poll(() => page.url()).toContain('2027-01-09T00');
-  await expectMain(page).not.toContain('is not applied');
 });
 
 it("gives the period of a search without a match in the reader's time zone", async () => {

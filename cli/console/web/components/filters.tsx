@@ -1,33 +1,34 @@
-import type { VNode } from 'preact';
+import { Fragment, type VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { PERIOD_FILTERS, toAddress, toField } from '../period.ts';
 import { navigate, type ViewProps } from '../route.ts';
-
-/** The URL holds UTC; `datetime-local` inputs hold the browser's time. */
-function toLocalTime(iso: string): string {
-  const date = new Date(iso);
-  const localMs = date.getTime() - date.getTimezoneOffset() * 60_000;
-  return Number.isNaN(localMs) ? '' : new Date(localMs).toISOString().slice(0, 16);
-}
 
 type Field = HTMLInputElement | HTMLSelectElement;
 
-/** A field's value in the URL. A time has no seconds, so that the To filter includes its whole minute. */
-const queryValueOf = ({ type, value }: Field): string =>
-  type === 'datetime-local' && value !== '' ? `${new Date(value).toISOString().slice(0, 16)}Z` : value.trim();
+const PERIOD_LABELS = { from: 'From', to: 'To' };
 
-/** The fields are uncontrolled, so that a live update does not reset what the operator is typing. */
+/**
+ * The fields are uncontrolled, so that a live update does not reset what the operator is typing. From and To are text
+ * fields, which apply on Enter or blur, because a browser's date field reports each digit of a year as a change.
+ */
 export function Filters({ session, query }: ViewProps): VNode {
   const container = useRef<HTMLDivElement>(null);
+  const [unreadable, setUnreadable] = useState<Readonly<Record<string, boolean>>>({});
   useLayoutEffect(() => {
     for (const field of container.current?.querySelectorAll<HTMLInputElement>('[name]') ?? []) {
       const value = query[field.name] ?? '';
-      // Not every local time converts back to itself, and the year 0002 is on the way to 2027.
-      if (queryValueOf(field) !== value) field.value = field.type === 'datetime-local' ? toLocalTime(value) : value;
+      const text = PERIOD_FILTERS.includes(field.name) ? toField(value) : value;
+      if (field.value.trim() !== text) field.value = text;
     }
+    setUnreadable({});
   }, [query]);
 
-  const apply = ({ currentTarget: field }: { readonly currentTarget: Field }): void =>
-    navigate('events', { ...query, cursor: undefined, [field.name]: queryValueOf(field) });
+  function apply({ currentTarget: { name, value } }: { readonly currentTarget: Field }): void {
+    const text = value.trim();
+    const applied = PERIOD_FILTERS.includes(name) && text !== '' ? toAddress(text) : text;
+    setUnreadable({ ...unreadable, [name]: applied === undefined });
+    if (applied !== undefined) navigate('events', { ...query, cursor: undefined, [name]: applied });
+  }
 
   return (
     <div class="filters" ref={container}>
@@ -55,8 +56,19 @@ export function Filters({ session, query }: ViewProps): VNode {
           ))}
         </select>
       </label>
-      <TimeFilter name="from" label="From" isSet={query['from'] !== undefined} onChange={apply} />
-      <TimeFilter name="to" label="To" isSet={query['to'] !== undefined} onChange={apply} />
+      {Object.entries(PERIOD_LABELS).map(([name, label]) => (
+        <Fragment key={name}>
+          <label class="period">
+            {label}
+            <input name={name} placeholder="YYYY-MM-DD [HH:MM]" autocomplete="off" onChange={apply} />
+          </label>
+          {unreadable[name] === true && (
+            <p class="notice warning" role="status">
+              {label} is not applied. Write a day as YYYY-MM-DD, or a time as YYYY-MM-DD HH:MM.
+            </p>
+          )}
+        </Fragment>
+      ))}
       <label>
         Type
         <input name="type" placeholder="All types" spellcheck={false} onChange={apply} />
@@ -77,41 +89,5 @@ export function Filters({ session, query }: ViewProps): VNode {
         </label>
       )}
     </div>
-  );
-}
-
-interface TimeProps {
-  readonly name: string;
-  readonly label: string;
-  /** Whether the URL has this filter. */
-  readonly isSet: boolean;
-  readonly onChange: (event: { readonly currentTarget: Field }) => void;
-}
-
-/** A browser shows a date without its time, but gives it no value, and fires no change event. */
-function TimeFilter({ name, label, isSet, onChange }: TimeProps): VNode {
-  const [isIncomplete, setIncomplete] = useState(false);
-  const check = ({ currentTarget }: { readonly currentTarget: Field }): void =>
-    setIncomplete(currentTarget.validity.badInput);
-  return (
-    <>
-      <label>
-        {label}
-        <input
-          name={name}
-          type="datetime-local"
-          max="9999-12-31T23:59"
-          onChange={onChange}
-          onInput={check}
-          onKeyUp={check}
-          onBlur={check}
-        />
-      </label>
-      {isIncomplete && !isSet && (
-        <p class="notice warning" role="status">
-          {label} is not applied until it has a whole date and a time of day.
-        </p>
-      )}
-    </>
   );
 }

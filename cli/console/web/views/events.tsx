@@ -8,7 +8,8 @@ import { PageHeading } from '../components/layout.tsx';
 import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
 import { Time } from '../components/values.tsx';
 import { AllWaitingButtons } from '../components/waiting-actions.tsx';
-import { formatTime, plural, visible } from '../format.ts';
+import { plural, visible } from '../format.ts';
+import { describeBound, PERIOD_FILTERS, withUtcPeriod } from '../period.ts';
 import { type Query, withQuery } from '../request.ts';
 import { href, navigate, type ViewProps } from '../route.ts';
 import { useKept } from '../use-kept.ts';
@@ -56,12 +57,13 @@ export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
   const { q, ...others } = filters;
   const otherFilters = Object.entries(others).map(
-    ([name, value = '']) => `${name}: ${name === 'from' || name === 'to' ? formatTime(value) : value}`,
+    ([name, value = '']) => `${name}: ${PERIOD_FILTERS.includes(name) ? describeBound(value) : value}`,
   );
   const isFiltered = Object.keys(filters).length > 0;
   // Without history, each refresh is a billed scan of the inbox.
   const [isLive, setLive] = useKept('live', session.isLocal || session.hasHistory);
-  const page = useSearch(query, isLive ? session.refreshMs : undefined);
+  const sentFilters = withUtcPeriod(filters);
+  const page = useSearch({ ...sentFilters, cursor }, isLive ? session.refreshMs : undefined);
   const [showsFilters, setShowsFilters] = useState(otherFilters.length > 0);
   const here = href('events', { ...filters, cursor });
 
@@ -74,10 +76,10 @@ export function Events({ session, query }: ViewProps): VNode {
   const isEmpty = page.data?.events.length === 0 && (page.data.cursor ?? cursor) === undefined;
   const hasNoneWaiting = isEmpty && (filters['status'] === 'failed' || filters['status'] === 'queued');
   const parked = useResource<EventPage>(
-    hasNoneWaiting ? withQuery('api/events', { ...filters, status: 'parked' }) : undefined,
+    hasNoneWaiting ? withQuery('api/events', { ...sentFilters, status: 'parked' }) : undefined,
   ).data?.events;
 
-  const waiting = useWaitingFilters(filters, page.data?.events ?? []);
+  const waiting = useWaitingFilters(sentFilters, page.data?.events ?? []);
   const actions = (
     <>
       {waiting !== undefined && <AllWaitingButtons session={session} filters={waiting} onDone={page.reload} />}

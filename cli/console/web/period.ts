@@ -1,0 +1,50 @@
+/** The From and To filters. The operator writes them in the browser's time zone, and the server reads UTC. */
+import { formatTime } from './format.ts';
+import type { Query } from './request.ts';
+
+export const PERIOD_FILTERS: readonly string[] = ['from', 'to'];
+
+const LOCAL = /^(2\d{3}-\d\d-\d\d)(?:[T ](\d\d?):(\d\d))?$/;
+
+function toLocalText(at: Date): string {
+  const local = new Date(at.getTime() - at.getTimezoneOffset() * 60_000);
+  return local.toISOString().slice(0, 16).replace('T', ' ');
+}
+
+/** Reads a date, or a date and a time without a zone. */
+function parseLocal(text: string): { readonly start: Date; readonly isDay: boolean } | undefined {
+  const [, date, hour, minute = '00'] = LOCAL.exec(text) ?? [];
+  const start = new Date(`${date}T${(hour ?? '').padStart(2, '0')}:${minute}`);
+  // `Date` reads 30 February as a day in March.
+  const isValid = date !== undefined && !Number.isNaN(start.getTime()) && toLocalText(start).startsWith(date);
+  return isValid ? { start, isDay: hour === undefined } : undefined;
+}
+
+/**
+ * What the address holds for a field's text, or `undefined` if that is no date. A day stays a day. A time is in UTC, and has
+ * no seconds, so that To includes its whole minute.
+ */
+export function toAddress(text: string): string | undefined {
+  const local = parseLocal(text);
+  return local && (local.isDay ? text : `${local.start.toISOString().slice(0, 16)}Z`);
+}
+
+/** The text of a field for a value in the address. */
+export const toField = (value: string): string =>
+  LOCAL.test(value) || Number.isNaN(Date.parse(value)) ? value : toLocalText(new Date(value));
+
+export const describeBound = (value: string): string => (LOCAL.test(value) ? value : formatTime(value));
+
+/** Converts the period of an address for the server. A day in To lasts until the next local midnight. */
+export function withUtcPeriod(query: Query): Query {
+  const bounds = PERIOD_FILTERS.flatMap((name) => {
+    const value = query[name] ?? '';
+    const local = parseLocal(value);
+    if (local === undefined) return [];
+    const { start, isDay } = local;
+    if (!isDay) return [[name, toAddress(value)]];
+    const nextDay = new Date(start.getFullYear(), start.getMonth(), start.getDate() + 1);
+    return [[name, (name === 'from' ? start : new Date(nextDay.getTime() - 1)).toISOString()]];
+  });
+  return { ...query, ...Object.fromEntries(bounds) };
+}
