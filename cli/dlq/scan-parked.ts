@@ -15,9 +15,12 @@ import { unavailable } from '../base/expected-error.ts';
 import { plural } from '../base/printable.ts';
 import type { EventServices } from '../records/event-services.ts';
 
+/** With `isParkedAgain`, the filter `--because operator` selects it, although its own reason may differ. */
+export type Scanned = DeadLetter & { readonly isParkedAgain?: true };
+
 export interface DlqScan {
   /** Returns more dead letters, one for each item, or none at the end or after an interruption. */
-  next(): Promise<readonly DeadLetter[]>;
+  next(): Promise<readonly Scanned[]>;
   /** Once `next` has reported the end: a note about what it may have missed, if anything. */
   missed(): string | undefined;
   /** Deletes the objects that were listed for a dead letter. @throws UserError if some may be left. */

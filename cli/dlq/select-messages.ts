@@ -15,7 +15,7 @@ import { suggest } from '../base/suggest.ts';
 import { splitKey } from '../records/event-summary.ts';
 import { isList, listOfTypes } from '../toolkit/filter-values.ts';
 import type { TargetOptions } from '../toolkit/options.ts';
-import type { DlqScan } from './scan-parked.ts';
+import type { DlqScan, Scanned } from './scan-parked.ts';
 
 /** A filter for DLQ messages. An absent field matches every message. */
 export interface DlqFilter extends SourceFilter {
@@ -69,13 +69,13 @@ export function requireChoice(options: ChoiceOptions): void {
 }
 
 const matchesFilter = (
-  { identity, types, reason }: DeadLetter,
+  { identity, types, reason, isParkedAgain }: Scanned,
   { type, because, keys, ...filter }: DlqFilter,
 ): boolean =>
   (keys === undefined || keys.has(identity)) &&
   matchesSource(identity, filter) &&
   (type === undefined || types.some((each) => matchesType(type, each))) &&
-  (because === undefined || reason === because);
+  (because === undefined || reason === because || (because === 'operator' && isParkedAgain === true));
 
 /**
  * Yields the matching messages of a DLQ in batches. Pasted quotes are removed from the type filter only if
