@@ -28,8 +28,8 @@ export function listOpenCalls(row: InboxRow | undefined): readonly OpenCall[] | 
 export function describeOpenCall({ step, key, firstCallAt, deadline, failure }: OpenCall): string {
   const what = failure === undefined ? 'may have acted' : `returned ${failure}`;
   // A step that returned a failure is never repeated by a plain redrive.
-  const until = failure === undefined ? 'deadline for a plain redrive' : 'the API may forget the key after';
+  const until = failure === undefined ? 'deadline for a plain redrive' : 'the API may have forgotten the key by';
   return printable(
-    `  step ${step} ${what}: key ${key ?? 'not recorded'}, first call ${firstCallAt}, ${until} ${deadline}`,
+    `  step ${step} ${what}: key ${key ?? 'not recorded'}, unconfirmed since ${firstCallAt}, ${until} ${deadline}`,
   );
 }

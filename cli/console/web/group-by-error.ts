@@ -13,11 +13,17 @@ export interface ErrorGroup<Row extends ParkedRow = ParkedRow> {
 /** HTTP statuses are not masked: a 422 and a 500 need different decisions, so they must not share a Discard button. */
 const HTTP_STATUS = /^[1-5]\d\d$/;
 
+/** A time with its preposition, as in "may have acted since 2027-01-08T10:00:00.000Z". */
+const TIME = / (?:since|at) \d{4}-\d\d-\d\dT[\d:.]+Z/g;
+
 /**
- * Masks other words that contain a digit. They are usually IDs or amounts, which would put each event in its own group.
+ * Omits times, and masks other words that contain a digit. They are usually IDs or amounts, which would put each event in
+ * its own group.
  */
 const mask = (message: string): string =>
-  message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '…' : word));
+  message
+    .replaceAll(TIME, '')
+    .replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '…' : word));
 
 /** Groups events by error, source line, park reason and remedy, the largest group first. */
 export function groupByError<Row extends ParkedRow>(events: readonly Row[]): readonly ErrorGroup<Row>[] {

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { withoutTenant } from '../../../../lambda/core/inbox/tenant-keys.ts';
 import type { EventMessage, ParkedRow } from '../../../base/views.ts';
-import { shownStatus } from '../../../records/shown-status.ts';
+import { type Decided, shownStatus } from '../../../records/shown-status.ts';
 import { newestFirst, shownMessage, shownTime, shownType } from '../../../records/shown-text.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
@@ -12,9 +12,15 @@ import { Status, Tags, TenantLine, Time, Words } from './values.tsx';
 
 interface Props {
   readonly label: string;
-  readonly events: readonly ParkedRow[];
+  readonly events: readonly (ParkedRow & Decided)[];
   readonly showsErrors: boolean;
 }
+
+/** After a discard, the last error no longer says why the event is not applied. Under Parked, the error is the dead letter's. */
+const hasCurrentError = ({ status, lastError, decision, parking }: ParkedRow & Decided): boolean =>
+  lastError !== null &&
+  ['claimed', 'failed', 'parked'].includes(status) &&
+  (decision === undefined || parking !== undefined);
 
 export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
   <div class="events">
@@ -38,9 +44,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
                 <span class="badge info">Repair</span> {visible(event.repair.name)}
               </p>
             )}
-            {showsErrors && event.lastError !== null && ['claimed', 'failed', 'parked'].includes(event.status) && (
-              <p class="muted">{visible(shownMessage(event.lastError))}</p>
-            )}
+            {showsErrors && hasCurrentError(event) && <p class="muted">{visible(shownMessage(event.lastError))}</p>}
             <Decision {...event} />
             {event.status === 'parked' && <OpenCalls calls={event.openCalls} />}
             <MessageLines messages={event.messages ?? []} />

@@ -5,7 +5,7 @@ import type { EventDetails, ParkedRow } from '../../../base/views.ts';
 import { shownStatus } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
-import { ErrorDetails, OpenCalls } from './error-details.tsx';
+import { ErrorDetails, ErrorOfWork, OpenCalls } from './error-details.tsx';
 import { MessageLines } from './event-table.tsx';
 import { Card } from './layout.tsx';
 import { Decision, ParkAdvice } from './park-advice.tsx';
@@ -28,8 +28,9 @@ export const WhyParked = ({ parked }: { readonly parked: ParkedRow }): VNode => 
 /** The error or wait that keeps the event from being applied, as the tables have it. */
 export function Obstacle({ event }: Props): VNode | null {
   const { status, lastError, nextAttemptAt } = event;
-  if (!['claimed', 'failed', 'parked'].includes(status) || lastError === null) return null;
-  const title = shownStatus(event) === 'waiting' ? 'Why it is waiting' : 'Last error';
+  if (!['claimed', 'failed', 'parked', 'discarded'].includes(status) || lastError === null) return null;
+  const isDiscarded = status === 'discarded';
+  const title = shownStatus(event) === 'waiting' ? 'Why it is waiting' : isDiscarded ? 'Last attempt' : 'Last error';
   const next = nextAttemptAt !== undefined && (
     <span class="muted">
       Next attempt <Time at={nextAttemptAt} />
@@ -38,8 +39,8 @@ export function Obstacle({ event }: Props): VNode | null {
   return (
     <Card title={title} actions={next}>
       <div class="card-text">
-        <ErrorDetails {...lastError} />
-        <OpenCalls calls={event.openCalls} />
+        <ErrorOfWork error={lastError} isDiscarded={isDiscarded} />
+        <OpenCalls calls={event.openCalls} isDiscarded={isDiscarded} />
       </div>
     </Card>
   );

@@ -4,6 +4,7 @@ import { createContext, type VNode } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { ParkedRow } from '../../../base/views.ts';
 import { linkToSection } from '../../../records/park-section.ts';
+import type { Decided } from '../../../records/shown-status.ts';
 import { visible } from '../format.ts';
 import { useKept } from '../use-kept.ts';
 
@@ -54,12 +55,16 @@ const NO_DEAD_LETTER =
   'No dead letter was found, so there is nothing to redrive or discard. That is normal for a minute after a park or a redrive. If it lasts, have the provider resend the event, or see "Send a message again" in the manual.';
 
 /** Who has parked or discarded it, and why. */
-export const Decision = ({ parking }: Pick<ParkedRow, 'parking'>): VNode | null =>
-  parking?.decision === undefined ? null : (
+export function Decision({
+  parking,
+  decision = parking?.decision,
+}: Pick<ParkedRow, 'parking'> & Decided): VNode | null {
+  return decision === undefined ? null : (
     <p>
-      <strong>{visible(parking.decision)}</strong>
+      <strong>{visible(decision)}</strong>
     </p>
   );
+}
 
 function renderBlock(block: string): VNode {
   if (block.startsWith('```')) return <pre>{block.split('\n').slice(1, -1).join('\n')}</pre>;

@@ -35,7 +35,7 @@ describe.each(['event', 'message'] as const)("the call of the %s's step", (calle
     const k = await anOrder('timeout');
     await k.pass(65).then(k.keep);
     const { key, firstCallAt, deadline } = k.call;
-    const line = `  step ship may have acted: key ${key}, first call ${firstCallAt}, deadline for a plain redrive ${deadline}`;
+    const line = `  step ship may have acted: key ${key}, unconfirmed since ${firstCallAt}, deadline for a plain redrive ${deadline}`;
 
     expect(await k.json('dlq list')).toMatchObject([{ reason: 'retry-period-ended', openCalls: [k.call] }]);
     expect(await k.json('dlq show order-7')).toMatchObject([{ openCalls: [k.call] }]);
@@ -80,7 +80,7 @@ describe.each(['event', 'message'] as const)("the call of the %s's step", (calle
     expect(await k.json('dlq list')).toMatchObject([
       { reason: 'unconfirmed', openCalls: [{ ...k.call, failure: expect.stringContaining('401') }] },
     ]);
-    expect((await k.run('dlq show order-7')).printed.join('\n')).toMatch(`401: key ${k.call.key}, first call`);
+    expect((await k.run('dlq show order-7')).printed.join('\n')).toMatch(`401: key ${k.call.key}, unconfirmed since`);
   });
 
   it('is listed for the console', async () => {
