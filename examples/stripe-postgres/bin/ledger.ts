@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { Pool } from 'pg';
-import type { Ledger } from '../app/ledger.ts';
 import { connectionSettings } from '../lambda/connection.ts';
 import { readTextFile } from './cli/text-file.ts';
 
@@ -14,4 +13,4 @@ if (!databaseUrl) {
   process.exit(1);
 }
 
-export const ledger: Ledger = drizzle(new Pool({ ...connectionSettings(databaseUrl), allowExitOnIdle: true }));
+export const ledger = drizzle(new Pool({ ...connectionSettings(databaseUrl), allowExitOnIdle: true }));
