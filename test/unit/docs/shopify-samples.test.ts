@@ -46,31 +46,42 @@ it("the reference's sample ships a real order, but no test order", async () => {
   expect([receiver.messages.length, receiver.parked]).toEqual([1, []]);
 });
 
-it('the sample of catching up reserves each order once, with or without its webhook, and after a late redrive', async () => {
-  const block = blocksOf('docs/operations/reconcile.md').find(({ code }) => code.includes('listChanged'));
-  const orders = Array.from({ length: 100 }, (_, n) => ({ id: `o${n}`, version: '1', units: 2, at: SECOND - 1000 }));
+it('the sample of catching up ships each paid order once, with or without its webhook, and after a late redrive', async () => {
+  const block = blocksOf('docs/guides/missing-webhooks.md').find(({ code }) => code.includes('listChanged'));
+  const orders = Array.from({ length: 100 }, (_, n) => ({
+    id: `o${n}`,
+    version: '1',
+    isPaid: n !== 1,
+    at: SECOND - 1000,
+  }));
+  const shipped: string[] = [];
   let isDown = true;
-  const { orderChanged, catchUp, consumer } = runSample(block?.code ?? '', {
+  const { orderChanged, clock, consumer } = runSample(block?.code ?? '', {
     fetchOrder: async (id: string) => orders.find((order) => order.id === id) ?? null,
     async listChanged(from: Date, to: Date) {
       if (isDown) throw new Error('down');
       return orders.filter(({ at }) => at >= from.getTime() && at <= to.getTime());
     },
+    shipOrder: async ({ payload }: { payload: { id: string } }) => void shipped.push(payload.id),
   });
-  const sources = defineSources({ shop: { provider: shopify(), on: { changed: orderChanged, check: catchUp } } });
-  const tables = { orders: { partitionKey: 'id' }, stock: { partitionKey: 'sku' } };
-  await using receiver = await testReceiver({ sources, consumer, tables });
+  const sources = defineSources({ shop: { provider: shopify(), on: { changed: orderChanged } }, clock });
+  await using receiver = await testReceiver({
+    sources,
+    consumer,
+    ticks: false,
+    tables: { orders: { partitionKey: 'id' } },
+  });
 
-  for (const id of ['o0', 'o0', 'o1', 'unknown']) await receiver.send('shop', { id }, { type: 'changed' });
-  await receiver.send('shop', { time: new Date(SECOND) }, { type: 'check' });
+  for (const id of ['o0', 'o0', 'o1', 'o2', 'unknown']) await receiver.send('shop', { id }, { type: 'changed' });
+  await receiver.send('clock', { time: new Date(SECOND) });
   await receiver.advance(hours(72));
-  Object.assign(orders[1] ?? {}, { version: '2', units: 0 });
+  for (const order of orders.slice(1, 3)) Object.assign(order, { version: '2', isPaid: true });
   isDown = false;
   receiver.redrive();
   await receiver.drain();
 
-  expect([receiver.items('stock'), receiver.parked]).toEqual([[{ sku: 'mug', reserved: 198 }], []]);
-  expect(receiver.messages.filter(({ topic }) => topic === 'order.changed')).toHaveLength(4 + 99);
+  expect([shipped.toSorted(), receiver.parked]).toEqual([orders.map(({ id }) => id).toSorted(), []]);
+  expect(receiver.messages.filter(({ topic }) => topic === 'order.changed')).toHaveLength(5 + 99);
 });
 
 it('an order, its refund and its product have one SKU', () => {
