@@ -12,8 +12,8 @@ export interface LocalState {
   readonly entry?: string;
   /** The environment and bundling options with which the CLI imports the entry module. */
   readonly loadWith?: { readonly environment?: Readonly<Record<string, string>>; readonly bundling?: BundlingOptions };
-  /** The encoded sources. Earlier versions of the emulator do not write them. */
-  readonly sourceSnapshots?: readonly string[];
+  /** The encoded sources. */
+  readonly sourceSnapshots: readonly string[];
   readonly region: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
   /** The base URL of each emulated service, by short name, such as `dynamodb` or `sqs`. */
@@ -26,7 +26,7 @@ export interface LocalState {
 export function decodeLocalState(text: string): LocalState {
   try {
     const state = JSON.parse(text);
-    if ((state.v ?? 1) === 1 && NEEDED.every((path) => valueAt(state, path) !== undefined)) return state;
+    if (state.v === 1 && NEEDED.every((path) => valueAt(state, path) !== undefined)) return state;
   } catch {
     // Invalid JSON gets the same error as an incomplete file.
   }
@@ -40,4 +40,5 @@ const NEEDED = [
   ['credentials', 'secretAccessKey'],
   ['endpoints'],
   ['secrets'],
+  ['sourceSnapshots'],
 ];

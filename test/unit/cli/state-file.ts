@@ -1,6 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
+import { sources } from '../../support/three-sources.ts';
 import { SECRETS } from './receiver-server.ts';
 
 /** Creates a temporary folder with a state file like the one that a running emulator writes. */
@@ -17,6 +19,8 @@ export function createStateFile(state: {
     signingSecretId = 'signing',
   } = state;
   const content = {
+    v: 1,
+    sourceSnapshots: [...sources.values()].map(encodeSource),
     apiUrl,
     webhooksUrl: `${apiUrl}/webhooks`,
     region: 'us-east-1',

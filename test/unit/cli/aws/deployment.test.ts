@@ -16,6 +16,8 @@ import { defineSources, stripe } from '../../../../lambda/oncehook.ts';
 import { sdkError } from '../../../support/protocol.ts';
 
 const LOCAL = {
+  v: 1,
+  sourceSnapshots: [],
   apiUrl: 'http://127.0.0.1:3000',
   webhooksUrl: 'http://127.0.0.1:3000/hooks',
   region: 'us-east-1',

@@ -18,6 +18,8 @@ const SECRET = `whsec_${'1a'.repeat(32)}`;
 
 const STATE = decodeLocalState(
   JSON.stringify({
+    v: 1,
+    sourceSnapshots: [],
     apiUrl: 'http://127.0.0.1:3000',
     webhooksUrl: 'http://127.0.0.1:3000/webhooks',
     region: 'us-east-1',
