@@ -44,10 +44,12 @@ describe.each(shapes)('an event in the shape %s, which charged a second card aft
     return h;
   }
 
-  it('is parked as FailedCall without a call', async () => {
+  it('is parked as FailedCall without a call, and is not advised to repeat it', async () => {
     const h = await upgraded();
 
-    expect(JSON.stringify(await h.json('dlq list'))).toMatch(/unconfirmed.*FailedCall.*code card_declined/);
+    const listed = JSON.stringify(await h.json('dlq list'));
+    expect(listed).toMatch(/unconfirmed.*FailedCall.*code card_declined in an earlier attempt.*#failedcall/);
+    expect(listed).not.toContain('--process-unconfirmed');
     expect([h.code.charged, await h.balances()]).toEqual([[], {}]);
   });
 
