@@ -44,6 +44,10 @@ export function isRowOfOtherEvent(deadLetter: DeadLetter, row: InboxRow, now: Ep
   );
 }
 
+/** Whether the worker would leave the row alone, and give the redriven event a second ID. That needs the row's fingerprint. */
+export const isForeignToRedrive = (deadLetter: DeadLetter, row: InboxRow, now: EpochMs): boolean =>
+  row.fingerprint !== undefined && isRowOfOtherEvent(deadLetter, row, now);
+
 /** Returns the record of the dead letter's event. If another event has the ID, its key has the second ID. */
 export function findRecord(
   history: Pick<OperatorHistory, 'read'>,
