@@ -175,6 +175,21 @@ def buses_of_request(body, *location):
 
 iam_actions.eventbridge_resource_arns = buses_of_request
 
+fire_rules = eventbridge._tick_scheduled_rules
+
+
+def fire_rules_over_tls():
+    """A scheduled rule reaches a queue whose policy requires TLS. MiniStack takes its scheduler for a plain connection.
+
+    This is an assumption, which `verify:aws` checks. We found it documented only for EventBridge Scheduler:
+    https://docs.amazonaws.cn/en_us/scheduler/latest/UserGuide/encryption-transit.html
+    """
+    iam_evaluator.pin_request_origin("127.0.0.1", True)
+    fire_rules()
+
+
+eventbridge._tick_scheduled_rules = fire_rules_over_tls
+
 summarize = handlers._ACTION_HANDLERS["GetTemplateSummary"]
 
 

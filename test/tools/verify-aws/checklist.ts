@@ -31,6 +31,7 @@ export const CHECKS = [
   'alarm expressions',
   'dead-letter alarm',
   'redrive',
+  'schedule',
   'transaction conflicts',
   'final balances',
 ] as const;

@@ -47,7 +47,10 @@ describe('in a bootstrapped account', () => {
     });
   });
 
-  it('passes every check that an emulator can pass, and leaves the account as it was', async () => {
+  // The check of the schedule waits for two full minutes to begin.
+  it('passes every check that an emulator can pass, and leaves the account as it was', {
+    timeout: 600_000,
+  }, async () => {
     const { status, output } = await verify('--yes').ended;
 
     expect(status, output).toBe(0);
@@ -68,7 +71,7 @@ describe('in a bootstrapped account', () => {
     expect(output).toMatch(
       /transaction conflicts: Of 50 .* [1-9]\d* committed .* Of 10 .* [1-9]\d* committed .* An emulator's result proves nothing/,
     );
-    expect(checksThat('pass')).toHaveLength(25);
+    expect(checksThat('pass')).toHaveLength(26);
     expect(readFileSync(report, 'utf8')).toMatch(/^# Oncehook \S+ on MiniStack, not on AWS\n/);
     expect(readFileSync(report, 'utf8')).not.toMatch(/111122223333|arn:|whsec_|:\/\/|## Errors/);
     expect(await inventory(place.environment)).toEqual(before);

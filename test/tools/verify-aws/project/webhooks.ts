@@ -8,8 +8,10 @@ import {
   onceConsumer,
   Permanent,
   publish,
+  schedule,
   stripe,
   type TenantHandler,
+  type Tick,
   tables,
   type Work,
 } from 'oncehook';
@@ -70,6 +72,8 @@ const findTenant: FindTenant = async (name, { get }) => {
 const creditTenant: TenantHandler<Credit> = async ({ tenant, body }, work) =>
   add(work, { account: `${tenant}:${body.account}`, amount: body.amount });
 
+const tick: Handler<Tick> = async ({ body }, work) => add(work, { account: `tick:${body.time}`, amount: 1 });
+
 const provider = stripe({ mode: 'test' });
 
 export const sources = defineSources({
@@ -88,6 +92,7 @@ export const sources = defineSources({
   // Gets only a wrong signature, which is the situation that the alarm `WrongSignature` looks for.
   forged: { provider, on: { credit } },
   shops: { provider, findTenant, on: { credit: creditTenant } },
+  clock: { provider: schedule({ everyMinutes: 1 }), on: { tick } },
 });
 
 const consume: MessageHandler<Credit> = async ({ payload }, work) => add(work, payload);
