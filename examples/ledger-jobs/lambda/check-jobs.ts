@@ -2,6 +2,7 @@
 import { type Handler, type MessageHandler, RetryLater, type Tick, tables, type Work } from 'oncehook';
 import { cancelJob, findJob } from './job-api.ts';
 import { type Job, readJob, settle } from './settle-job.ts';
+import { WRITTEN_OFF, writeOff } from './write-off.ts';
 
 /** One commit holds 99 writes and messages, and `startChecks` makes one of each for a job. */
 const [BATCH_SIZE, MAX_BATCHES] = [45, 90];
@@ -43,7 +44,10 @@ export const startChecks: MessageHandler<{ jobIds: string[] }> = async ({ payloa
   // A check is retried until it succeeds or is parked. Without the mark, each tick of an outage would add another.
   const mark = { UpdateExpression: 'SET hasCheck = :true', ExpressionAttributeValues: { ':true': true } };
   for (const jobId of payload.jobIds) {
-    work.write({ Update: { TableName: tables.jobs, Key: { jobId }, ...mark } });
+    const item = { TableName: tables.jobs, Key: { jobId } };
+    // Several ticks list the same job while this consumer is paused.
+    if ((await work.get({ ...item, attributes: ['hasCheck'] }))?.hasCheck) continue;
+    work.write({ Update: { ...item, ...mark } });
     work.emit('job.overdue', { jobId });
   }
 };
@@ -52,6 +56,7 @@ export const startChecks: MessageHandler<{ jobIds: string[] }> = async ({ payloa
 export const checkJob: MessageHandler<{ jobId: string }> = async ({ payload }, work) => {
   const job = await readJob(work, payload.jobId);
   if (job.status !== 'open') return;
+  if (WRITTEN_OFF.has(job.jobId)) return writeOff(work, job.jobId);
   if (job.deadlineMs > Date.now()) throw new RetryLater(300, 'A late start has moved the deadline.');
 
   const report = (await findJob(job.jobId, job.providerId)) ?? { state: 'failed' };

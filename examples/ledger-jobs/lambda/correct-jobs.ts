@@ -23,7 +23,8 @@ export const correctJob: MessageHandler<Topics['job.repriced']> = async ({ id, p
   const job = await readJob(work, jobId);
   const { accountId, seconds = 0, charged = 0 } = job;
   const price = priceOf(job, seconds);
-  if (price === charged) return;
+  // A job can be written off after it was listed.
+  if (job.status !== 'succeeded' || price === charged) return;
 
   const set = { UpdateExpression: 'SET charged = :price', ExpressionAttributeValues: { ':price': price } };
   work.write({ Update: { TableName: tables.jobs, Key: { jobId }, ...set } });

@@ -46,17 +46,19 @@ it("the reference's sample ships a real order, but no test order", async () => {
   expect([receiver.messages.length, receiver.parked]).toEqual([1, []]);
 });
 
-it('the sample of catching up ships each paid order once, with or without its webhook, and after a late redrive', async () => {
+it('the sample of catching up ships each new paid order once, with or without its webhook, and after a late redrive', async () => {
   const block = blocksOf('docs/guides/missing-webhooks.md').find(({ code }) => code.includes('listChanged'));
   const orders = Array.from({ length: 100 }, (_, n) => ({
     id: `o${n}`,
     version: '1',
     isPaid: n !== 1,
+    createdAt: new Date(n === 99 ? 0 : SECOND - 1000).toISOString(),
     at: SECOND - 1000,
   }));
   const shipped: string[] = [];
   let isDown = true;
   const { orderChanged, clock, consumer } = runSample(block?.code ?? '', {
+    CUTOVER: new Date(1000),
     fetchOrder: async (id: string) => orders.find((order) => order.id === id) ?? null,
     async listChanged(from: Date, to: Date) {
       if (isDown) throw new Error('down');
@@ -80,7 +82,8 @@ it('the sample of catching up ships each paid order once, with or without its we
   receiver.redrive();
   await receiver.drain();
 
-  expect([shipped.toSorted(), receiver.parked]).toEqual([orders.map(({ id }) => id).toSorted(), []]);
+  const sinceCutover = orders.slice(0, 99).map(({ id }) => id);
+  expect([shipped.toSorted(), receiver.parked]).toEqual([sinceCutover.toSorted(), []]);
   expect(receiver.messages.filter(({ topic }) => topic === 'order.changed')).toHaveLength(5 + 99);
 });
 
