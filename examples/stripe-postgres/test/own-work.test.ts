@@ -9,7 +9,7 @@ import { spend } from '../app/spend.ts';
 import { db } from '../lambda/db.ts';
 import { orm, receiverOf } from './open-ledger.ts';
 
-const jobs = pgTable('jobs', { id: text().primaryKey() });
+const jobs = pgTable('jobs', { accountId: text('account_id'), id: text() });
 
 const on = {
   grant: db.handler<CreditRequest>(({ body }, work) => grant(work.tx, body)),
@@ -54,11 +54,16 @@ test('a handler that fails grants nothing', async (t) => {
 
 test("a job's row commits only together with its debit, and its failed constraint throws", async (t) => {
   await open(t);
-  await orm.$client.exec("create table jobs (id text primary key check (id <> 'invalid'))");
-  const reserve = (id: string, credits: number) =>
+  await orm.$client.exec(
+    "create table jobs (account_id text, id text primary key check (id <> 'invalid'), unique (account_id, id))",
+  );
+  const reserve = (id: string, credits: number, accountId = 'ada') =>
     orm.transaction(async (tx) => {
-      if (!(await spend(tx, ofAda(id, credits)))) return false;
-      await tx.insert(jobs).values({ id }).onConflictDoNothing();
+      if (!(await spend(tx, { accountId, requestId: id, credits }))) return false;
+      await tx
+        .insert(jobs)
+        .values({ accountId, id })
+        .onConflictDoNothing({ target: [jobs.accountId, jobs.id] });
       return true;
     });
 
@@ -66,5 +71,10 @@ test("a job's row commits only together with its debit, and its failed constrain
   assert.equal(await reserve('job-2', 30), false);
   await assert.rejects(reserve('invalid', 10), /insert into "jobs"/);
 
-  assert.deepEqual([await balance(), await orm.select().from(jobs)], [20, [{ id: 'job-1' }]]);
+  assert.deepEqual([await balance(), await orm.select().from(jobs)], [20, [{ accountId: 'ada', id: 'job-1' }]]);
+
+  // Another account cannot pay for a job whose row it does not get.
+  await grant(orm, { accountId: 'bob', requestId: 'sign-up', credits: 50 });
+  await assert.rejects(reserve('job-1', 30, 'bob'), /insert into "jobs"/);
+  assert.equal(await spend(orm, { accountId: 'bob', requestId: 'all', credits: 50 }), true);
 });
