@@ -125,5 +125,5 @@ it('a later retry stays if a discard may cover the one that was sent', async () 
   await k.pass(1);
 
   expect(await redrive(k)).toEqual([2, 0, 1]);
-  expect(await redrive(k, '--id e1')).toEqual([0, 1, 0]);
+  expect(await redrive(k, '--id e1 --yes')).toEqual([0, 1, 0]);
 });
