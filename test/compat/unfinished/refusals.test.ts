@@ -12,13 +12,21 @@ const MINUTES = hours(0.25);
 
 /** Charges a second card if the first is declined. The API has forgotten every key, so each repeated call shows. */
 async function aShop() {
-  const code = { isPlain: false, isDown: false, isDeclined: false, supplies: '', charged: [] as string[] };
+  const code = {
+    isPlain: false,
+    isDown: false,
+    isDeclined: false,
+    supplies: '',
+    isRevoked: false,
+    charged: [] as string[],
+  };
   const paid: Handler = async ({ id }, work) => {
     async function chargeFirst(): Promise<unknown> {
       if (code.isDeclined) return code.isPlain ? 'declined' : DECLINED;
       code.charged.push(`${id} first`);
       return 'charged';
     }
+    if (code.isRevoked) await work.step('new', async () => ({ data: null, error: { statusCode: 401 } }));
     const alreadyDone = async () => (id === code.supplies ? 'declined' : undefined);
     const first = await work.step('first', chargeFirst, code.supplies === '' ? {} : { alreadyDone });
     if (first !== 'charged') await work.step('second', async () => code.charged.push(`${id} second`));
@@ -31,7 +39,7 @@ async function aShop() {
 }
 
 describe.each(shapes)('an event in the shape %s, which charged a second card after a decline,', (shape) => {
-  async function upgraded() {
+  async function upgraded(isRevoked = false) {
     const h = await open([shape, 'failing'], aShop, async (shop, runtime) => {
       Object.assign(shop.code, { isDown: true, isDeclined: true });
       await shop.on(runtime).deliver('ledger', { id: 'e1', type: 'paid' });
@@ -39,13 +47,13 @@ describe.each(shapes)('an event in the shape %s, which charged a second card aft
       return shop.code.charged;
     });
     expect(h.observed).toEqual(['e1 second']);
-    h.code.isPlain = true;
+    Object.assign(h.code, { isPlain: true, isRevoked });
     await h.current.pass(MINUTES);
     return h;
   }
 
-  it('is parked as FailedCall without a call, and is not advised to repeat it', async () => {
-    const h = await upgraded();
+  it.each([false, true])('is parked without advice to repeat its call (a new step fails first: %s)', async (fails) => {
+    const h = await upgraded(fails);
 
     const listed = JSON.stringify(await h.json('dlq list'));
     expect(listed).toMatch(/unconfirmed.*FailedCall.*code card_declined in an earlier attempt.*#failedcall/);

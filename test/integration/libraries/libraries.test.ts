@@ -139,7 +139,8 @@ it('every error that Resend, Supabase or openapi-fetch returns parks its event, 
     resend: expected,
     database: { ...expected, 409: 'FailedCall: status 409, code 23503' },
     auth: expected,
-    users: expected,
+    // It throws if the response is cut off.
+    users: { ...expected, cut: 'queued' },
     storage: expected,
     functions: expected,
     // It throws if it gets no whole response.
