@@ -14,7 +14,7 @@ export interface ErrorGroup<Row extends ParkedRow = ParkedRow> {
  * An HTTP status and a failed call's code are not masked. A 422 and a 500 need different decisions, as do a duplicate key
  * and a missing row, so they must not share a Discard button.
  */
-const STATUS_OR_CODE = /^([1-5]\d\d$|, code )/;
+const STATUS_OR_CODE = /^[1-5]\d\d$|, code /;
 
 /** A time with its preposition, as in "may have acted since 2027-01-08T10:00:00.000Z". */
 const TIME = / (?:since|at) \d{4}-\d\d-\d\dT[\d:.]+Z/g;
@@ -26,7 +26,9 @@ const TIME = / (?:since|at) \d{4}-\d\d-\d\dT[\d:.]+Z/g;
 const mask = (message: string): string =>
   message
     .replaceAll(TIME, '')
-    .replaceAll(/(, code )?[\w-]+/g, (word) => (/\d/.test(word) && !STATUS_OR_CODE.test(word) ? '…' : word));
+    .replaceAll(/(?:(?:status \d+|an error), code )?[\w-]+/g, (word) =>
+      /\d/.test(word) && !STATUS_OR_CODE.test(word) ? '…' : word,
+    );
 
 /** Groups events by error, source line, park reason and remedy, the largest group first. */
 export function groupByError<Row extends ParkedRow>(events: readonly Row[]): readonly ErrorGroup<Row>[] {
