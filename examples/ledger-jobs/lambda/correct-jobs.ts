@@ -23,7 +23,7 @@ export const correctJob: MessageHandler<Topics['job.repriced']> = async ({ id, p
   const job = await readJob(work, jobId);
   const { accountId, seconds = 0, charged = 0 } = job;
   const price = priceOf(job, seconds);
-  // A job can be written off after it was listed.
+  // A job can be written off after it was listed, and must not then pay a minimum fee.
   if (job.status !== 'succeeded' || price === charged) return;
 
   const set = { UpdateExpression: 'SET charged = :price', ExpressionAttributeValues: { ':price': price } };
