@@ -10,7 +10,7 @@ printHeading('Package');
 for (const [what, budget, folder] of [
   // The package has no dependencies or peer dependencies, so its own size is the installed size.
   ['`oncehook-postgres`, installed', '≤ 1 MB', './dist/oncehook-postgres'],
-  ['`oncehook`, unpacked', '≤ 7.4 MB', './dist/package'],
+  ['`oncehook`, unpacked', '≤ 7.5 MB', './dist/package'],
 ] as const) {
   const report = execFileSync('npm', ['pack', '--dry-run', '--json', folder], { cwd, encoding: 'utf8' });
   const [packed] = Object.values<{ readonly unpackedSize: number }>(JSON.parse(report));
