@@ -4,10 +4,12 @@ import { idHeaders, typeHeaders } from '../../../cli/send/event-headers.ts';
 import { jsonBody } from '../../../cli/send/json-body.ts';
 import { asTestEvent } from '../../../cli/send/test-mode.ts';
 import { usualHeaders } from '../../../cli/send/usual-headers.ts';
+import { isSchedule } from '../../../lambda/authoring/schedule.ts';
 import type { Source } from '../../../lambda/authoring/source.ts';
 import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts';
 import { splitTenant } from '../../../lambda/core/inbox/tenant-keys.ts';
 import type { EpochMs } from '../../../lambda/core/time.ts';
+import { fieldsOf } from '../../../lambda/core/unknown-value.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { type EventFixture, readFixture } from '../../../lambda/extensions/history/fixture.ts';
 import type { CodeScheme } from '../../../lambda/providers/engine/code-scheme.ts';
@@ -51,7 +53,7 @@ export function withoutVerification(source: Source): Source {
 /**
  * Builds the API Gateway event of a delivery.
  *
- * @throws UserError for an invalid option, an option that would have no effect, or a missing tenant.
+ * @throws UserError for an invalid option, an option that would have no effect, a missing tenant, or a tick without a time.
  */
 export function buildRequest(
   source: Source,
@@ -67,6 +69,8 @@ export function buildRequest(
   const fixture = readFixture(given);
   const tenant = tenantOf(source, options, fixture);
   const bytes = asTestEvent(provider, fixture) ?? fixture?.body ?? given;
+  if (isSchedule(source) && fieldsOf(jsonBody(bytes))['time'] === undefined)
+    throw new UserError(`send: ${name} is a schedule. Pass the tick's time in the body, as in { time: receiver.now }.`);
   const { id = fixture?.eventId ?? defaultId, type = fixture?.type } = options;
   // An asynchronous verifier may decode a body that is not JSON, such as a signed token.
   const isDecoded = 'verifyAsync' in provider.scheme && typeof body !== 'string' && !isUint8Array(body);

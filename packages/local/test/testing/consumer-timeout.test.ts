@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { defineSources, onceConsumer, standardWebhooks } from '../../../../lambda/oncehook.ts';
-import { testReceiver } from '../../testing/test-receiver.ts';
+import { testReceiver, testSchedules } from '../../testing.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -34,6 +34,23 @@ it('fails the test if a consumer takes longer, and names the option', async () =
 
 it('gives a consumer the time of consumeTimeoutSeconds', async () => {
   expect(await download(35, { consumeTimeoutSeconds: 300 })).toBe(false);
+});
+
+it.each([
+  [3, 180],
+  [300, 1800],
+])('with a timeout of %i seconds, hides the message of a crashed consumer for %i', async (seconds, hidden) => {
+  const consumer = onceConsumer({ async download() {} });
+  const now = new Date('2027-01-15T06:00:00Z');
+  const waits: number[] = [];
+
+  await testSchedules({
+    receiver: () => testReceiver({ sources, consumer, now, consumeTimeoutSeconds: seconds }),
+    events: [{ source: 'shop', body: { type: 'paid' } }],
+    check: (receiver) => waits.push((receiver.now.getTime() - now.getTime()) / 1000),
+  });
+
+  expect(waits).toContain(hidden);
 });
 
 it('refuses a timeout that the construct would refuse', async () => {

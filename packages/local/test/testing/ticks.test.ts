@@ -58,6 +58,16 @@ it('treats a sent tick with the time of a scheduled one as its duplicate', async
   expect(runs(receiver)).toEqual(['2027-01-15T07:00:00.000Z 1']);
 });
 
+it('asks for the time of a sent tick that has none', async () => {
+  await using receiver = await testReceiver({ sources, tables, now, ticks: false });
+
+  await expect(receiver.send('clock', {})).rejects.toThrow('{ time: receiver.now }');
+  await receiver.send('clock', { time: receiver.now });
+  await receiver.drain();
+
+  expect(runs(receiver)).toEqual(['2027-01-15T06:10:00.000Z 1']);
+});
+
 it('starts at a time at which every schedule ticks', async () => {
   await using receiver = await testReceiver({ sources: defineSources({ a: every(20), b: every(30) }), tables });
 
