@@ -2,12 +2,14 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { createTelemetry } from '../../../lambda/adapters/telemetry/telemetry.ts';
 import { hours, toIso } from '../../../lambda/core/time.ts';
-import { definePreset, defineSources, schedule } from '../../../lambda/oncehook.ts';
+import { definePreset, defineSources, Permanent, schedule } from '../../../lambda/oncehook.ts';
 import { aClock, clockEvery, ruleMessage } from '../../support/history/a-clock.ts';
 import { createReceiver, DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
 
 const MIDNIGHT = '2026-12-01T00:00:00.000Z';
+
+const broken = () => Promise.reject(new Permanent('broken'));
 
 describe("a rule's message", () => {
   it('of version 1 is applied under its time, rounded down to the interval', async () => {
@@ -101,6 +103,21 @@ describe('a message that is sent by hand', () => {
     await system.workAll();
 
     expect(await system.counts()).toEqual({ [MIDNIGHT]: 1, '2026-12-01T00:00:01.234Z': 1 });
+  });
+
+  it('applies a cleared tick, as `inbox clear` advises', async () => {
+    const system = await aClock();
+    system.deploySources(defineSources({ clock: { provider: schedule({ everyMinutes: 60 }), on: { tick: broken } } }));
+    system.fire(MIDNIGHT);
+    await system.workAll();
+    await system.run(`dlq discard --id ${MIDNIGHT} --reason mistake --yes`);
+    system.deploySources(clockEvery(60));
+
+    const { printed, notes } = await system.run(`inbox clear clock ${MIDNIGHT} --reason mistake --yes`);
+    system.queues.put(EVENTS, /\{"tick".*\}/.exec([...printed, notes].join('\n'))?.[0] ?? '');
+    await system.workAll();
+
+    expect(await system.counts()).toEqual({ [MIDNIGHT]: 1 });
   });
 
   it.each(['clokc', 'shop'])('is parked if it names %s, which is no schedule', async (source) => {
