@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { days, seconds } from '../../../../lambda/core/time.ts';
 import { createWorkFunction } from '../../../../lambda/entry/work-function.ts';
 import { anAddressee, STREET } from '../../../support/history/an-addressee.ts';
+import { createTestSystem } from '../../../support/history/test-system.ts';
+import { EVENTS } from '../../../support/receiver.ts';
 
 type Shop = Awaited<ReturnType<typeof anAddressee>>;
 
@@ -68,4 +70,19 @@ it('reviews a page in each run, even if the other steps leave less time than it 
   await runCleanups(h, 25, seconds(1));
 
   expect(await h.placesOf(STREET)).toEqual([]);
+});
+
+it('parks an event that SQS has deleted, although the walk over parked events uses all of each run', async () => {
+  const h = await createTestSystem();
+  await h.deliver('parked', 'broken');
+  await h.deliver('lost', 'paid', {}, 'queued');
+  for (const { id } of h.queues.messages(EVENTS)) h.queues.delete(EVENTS, id);
+  h.stage.intercept(({ input }) => {
+    if ('IndexName' in input && JSON.stringify(input).includes('"parked#')) h.clock.advance(seconds(120));
+    return undefined;
+  });
+
+  await h.passDays(15);
+
+  expect((await h.json('dlq list')).map(({ eventId }) => eventId).toSorted()).toEqual(['lost', 'parked']);
 });
