@@ -12,7 +12,6 @@ import { sized } from './smallest.ts';
 
 /** The invoice lines that give each size, and the events of a round. */
 export const BODIES = {
-  '5 KB': { lines: 1, count: 10 },
   '20 KB': { lines: 11, count: 10 },
   '200 KB': { lines: 131, count: 5 },
   '2 MB': { lines: 1330, count: 2 },
