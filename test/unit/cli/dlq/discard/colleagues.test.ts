@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { discardEvents } from '../../../../../cli/console/server/resolve-parked.ts';
 import { listParkedEvents } from '../../../../../cli/dlq/parked-rows.ts';
+import { days } from '../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../lambda/oncehook.ts';
 import { answering } from '../../../../support/cli/answering.ts';
 import { aMailer } from '../../../../support/history/a-mailer.ts';
@@ -112,4 +113,27 @@ it('the console discards a payload beside one that it does not list, because a r
   const results = await discardEvents(shop.services, ['ledger#e1'], { by: 'ada', reason: 'a retry', shown });
 
   expect([shown.size, results]).toMatchObject([1, [{ ok: true }]]);
+});
+
+it('the console keeps a payload that is parked during its dialog, although the expired row of its ID is finished', async () => {
+  const shop = await aParkingShop();
+  await shop.deploy();
+  await shop.send('e1');
+  // DynamoDB has yet to delete the expired row of `e1`.
+  shop.clock.advance(days(20));
+  await shop.resend('e1');
+  const { events } = await listParkedEvents(shop.services);
+  const shown = new Set(events.flatMap(({ parking }) => parking?.versions ?? []));
+  await shop.send('e1', { amount: 5, at: Math.floor((shop.clock.now() - days(19)) / 1000) });
+
+  const results = await discardEvents(shop.services, ['ledger#e1'], { by: 'ada', reason: 'a resend', shown });
+
+  expect([shown.size, results]).toMatchObject([1, [{ ok: false }]]);
+  expect(await shop.json('dlq list')).toHaveLength(2);
+
+  const listed = await listParkedEvents(shop.services);
+  const both = new Set(listed.events.flatMap(({ parking }) => parking?.versions ?? []));
+  await discardEvents(shop.services, ['ledger#e1'], { by: 'ada', reason: 'both are resends', shown: both });
+
+  expect([await shop.json('dlq list'), await shop.balance()]).toEqual([[], 100]);
 });
