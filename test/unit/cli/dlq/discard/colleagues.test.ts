@@ -1,7 +1,8 @@
 /** A discard shows a colleague's park, and its answer covers only what it has shown. */
 import { describe, expect, it } from 'vitest';
 import { discardEvents } from '../../../../../cli/console/server/resolve-parked.ts';
-import { listParkedEvents } from '../../../../../cli/dlq/parked-rows.ts';
+import { listParkedEvents, listParkedMessages } from '../../../../../cli/dlq/parked-rows.ts';
+import { openEventServices } from '../../../../../cli/records/event-services.ts';
 import { days } from '../../../../../lambda/core/time.ts';
 import { Permanent } from '../../../../../lambda/oncehook.ts';
 import { answering } from '../../../../support/cli/answering.ts';
@@ -136,4 +137,21 @@ it('the console keeps a payload that is parked during its dialog, although the e
   await discardEvents(shop.services, ['ledger#e1'], { by: 'ada', reason: 'both are resends', shown: both });
 
   expect([await shop.json('dlq list'), await shop.balance()]).toEqual([[], 100]);
+});
+
+it('the console discards a message beside a copy that it does not list, because that one was consumed', async () => {
+  const m = await aMailer();
+  await m.pay('e1');
+  await m.pass(1);
+  const attributes = { id: 'ledger#e1#1', topic: 'receipt', reason: 'attempts' };
+  for (const to of [m.api.mailed[0], 'other@example.com'])
+    m.queues.put(m.urls.outboxDlq, JSON.stringify({ to }), attributes);
+  const services = await openEventServices(m.deployment, m.clock);
+  const { messages } = await listParkedMessages(services, 'outbox');
+  const shown = new Set(messages.flatMap(({ parking }) => parking?.versions ?? []));
+
+  const results = await discardEvents(services, ['ledger#e1#1'], { by: 'ada', reason: 'old', queue: 'outbox', shown });
+
+  expect([shown.size, results]).toMatchObject([1, [{ ok: true }]]);
+  expect(await m.json('dlq list --queue outbox')).toEqual([]);
 });
