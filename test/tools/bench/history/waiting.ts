@@ -44,8 +44,8 @@ async function measureWaitingCount(size: number): Promise<{ readonly requests: n
     return store.run(action, input);
   });
   const { backlog } = await readBacklog({
-    // An empty deployment is enough, because `readBacklog` reads the queue only when history is off.
-    deployment: {} as Deployment,
+    // No queue is needed, because `readBacklog` reads it only for a schedule or a source without history.
+    deployment: { sources: async () => new Map() } as Deployment,
     inbox: createOperatorInbox({ client, table: TABLES.inbox, isLocal: true }),
     history: createOperatorHistory(
       { client, table: HISTORY_CONFIG.table, isLocal: true },
