@@ -43,9 +43,10 @@ async function measureWaitingCount(size: number): Promise<{ readonly requests: n
     requests += 1;
     return store.run(action, input);
   });
+  // No queue is needed, because `readBacklog` reads it only for a schedule or a source without history.
+  const deployment: Pick<Deployment, 'sources'> = { sources: async () => new Map() };
   const { backlog } = await readBacklog({
-    // No queue is needed, because `readBacklog` reads it only for a schedule or a source without history.
-    deployment: { sources: async () => new Map() } as Deployment,
+    deployment: deployment as Deployment,
     inbox: createOperatorInbox({ client, table: TABLES.inbox, isLocal: true }),
     history: createOperatorHistory(
       { client, table: HISTORY_CONFIG.table, isLocal: true },
